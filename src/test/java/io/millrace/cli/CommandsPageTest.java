@@ -1,12 +1,17 @@
 package io.millrace.cli;
 
 import static io.millrace.testing.GeneratedPage.escape;
+import static java.util.stream.Collectors.joining;
 
 import io.millrace.testing.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -24,20 +29,33 @@ final class CommandsPageTest {
 
       This page lists every command and option of the `millrace` CLI. It is generated from the \
       texts that `--help` prints. The [command-line guide](../start/command-line.md) covers common \
-      tasks. Every command accepts `--help` and `--debug`. Where a command lists `--output` \
-      without describing it, its values are `text`, the default, and `json`.
+      tasks.
+
+      Every command accepts `--help` and `--debug`. `[CONNECTION]` stands for the [connection \
+      options](#connection-options). Where a command lists `--output` without describing it, its \
+      values are `text`, the default, and `json`.
       """;
   private static final String OUTPUT_ROW =
       "| `--output=FORM` | The output format: text or json (default: text). |";
+  private static final int SYNOPSIS_WIDTH = 80;
+  private static final int UNWRAPPED_WIDTH = 2000;
+  private static final int MIN_SHARED_ROWS = 5;
 
   private final StringBuilder page = new StringBuilder(INTRODUCTION);
-  private final List<String> connectionOptions =
-      argumentRows(new CommandLine(new ClientOptions()).getCommandSpec());
+  private final CommandSpec connection = new CommandLine(new ClientOptions()).getCommandSpec();
+  private final List<String> connectionOptions = argumentRows(connection);
+  private final Map<CommandSpec, List<String>> printedRows = new LinkedHashMap<>();
+  private final Map<CommandSpec, CommandSpec> similarCommands = new HashMap<>();
 
   @Test
   void shouldMatchTheHelpTexts() throws IOException {
     // when
-    addCommand(TerminalRun.commandLine().getCommandSpec(), 0);
+    CommandSpec root = TerminalRun.commandLine().getCommandSpec();
+    for (List<CommandSpec> level = List.of(root); !level.isEmpty(); ) {
+      level.forEach(this::chooseRows);
+      level = level.stream().flatMap(command -> subcommands(command).stream()).toList();
+    }
+    addCommand(root, 0);
     addParagraph("## Connection options");
     addTable("argument", connectionOptions);
 
@@ -46,29 +64,102 @@ final class CommandsPageTest {
   }
 
   private void addCommand(CommandSpec command, int depth) {
-    Help help = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF));
+    Help help = help(command);
     addParagraph((depth < 2 ? "## " : "### ") + command.qualifiedName());
     addParagraph(text(description(command).toArray(String[]::new)));
     if (command.aliases().length > 0) {
       addParagraph("Aliases: `" + String.join("`, `", command.aliases()) + "`");
     }
-    addBlock(help.synopsis(0));
-    List<CommandSpec> subcommands =
-        help.subcommands().values().stream().map(Help::commandSpec).toList();
-    addTable("command", subcommands.stream().map(CommandsPageTest::commandRow).toList());
+    if (help.subcommands().isEmpty() || !argumentRows(command).isEmpty()) {
+      addBlock(synopsis(command, help));
+    }
+    List<CommandSpec> subcommands = subcommands(command);
+    if (depth == 0) {
+      addTable("command", subcommands.stream().map(CommandsPageTest::commandRow).toList());
+    } else if (!subcommands.isEmpty()) {
+      addParagraph(
+          subcommands.stream()
+              .map(CommandsPageTest::link)
+              .collect(joining(", ", "Commands: ", "")));
+    }
     addArguments(command);
     addBlock(help.footerHeading() + help.footer());
     subcommands.forEach(subcommand -> addCommand(subcommand, depth + 1));
   }
 
-  private void addArguments(CommandSpec command) {
+  /** The synopsis of the help text, without the options that the introduction names. */
+  private String synopsis(CommandSpec command, Help help) {
+    String name = command.qualifiedName();
+    int width = command.usageMessage().width();
+    command.usageMessage().width(UNWRAPPED_WIDTH);
+    String arguments = help.synopsis(0).strip().substring(name.length());
+    command.usageMessage().width(width);
+    arguments = arguments.replace(" [-h]", "").replace(" [--debug]", "");
+    arguments = arguments.replaceFirst("( \\[-\\w*)h", "$1");
+    if (connects(command)) {
+      for (OptionSpec option : connection.options()) {
+        arguments = arguments.replaceFirst(" \\[" + option.shortestName() + "=\\S+", "");
+      }
+      arguments = " [CONNECTION]" + arguments;
+    }
+    StringBuilder text = new StringBuilder(name);
+    for (String word : arguments.split("(?= )")) {
+      if (text.length() - text.lastIndexOf("\n") + word.length() > SYNOPSIS_WIDTH) {
+        text.append('\n').append(" ".repeat(name.length()));
+      }
+      text.append(word);
+    }
+    return text.toString();
+  }
+
+  private boolean connects(CommandSpec command) {
+    return argumentRows(command).containsAll(connectionOptions);
+  }
+
+  private static Help help(CommandSpec command) {
+    return new Help(command, Help.defaultColorScheme(Help.Ansi.OFF));
+  }
+
+  private static List<CommandSpec> subcommands(CommandSpec command) {
+    return help(command).subcommands().values().stream().map(Help::commandSpec).toList();
+  }
+
+  /** Chooses a command's rows. Many rows that another command has already become a link. */
+  private void chooseRows(CommandSpec command) {
     List<String> rows = new ArrayList<>(argumentRows(command));
     rows.remove(OUTPUT_ROW);
-    if (rows.containsAll(connectionOptions)) {
+    if (connects(command)) {
       rows.removeAll(connectionOptions);
-      addParagraph("Accepts the [connection options](#connection-options).");
     }
+    printedRows.keySet().stream()
+        .filter(other -> sharedRows(other, rows) >= MIN_SHARED_ROWS)
+        .max(Comparator.comparingLong(other -> sharedRows(other, rows)))
+        .ifPresent(
+            other -> {
+              rows.removeAll(printedRows(other));
+              similarCommands.put(command, other);
+            });
+    printedRows.put(command, rows);
+  }
+
+  private void addArguments(CommandSpec command) {
+    List<String> rows = printedRows(command);
     addTable("argument", rows);
+    CommandSpec other = similarCommands.get(command);
+    if (other != null) {
+      String subject = rows.isEmpty() ? "The arguments" : "The other arguments";
+      addParagraph(
+          "%s are as in [%s](#%s)."
+              .formatted(subject, other.qualifiedName(), other.qualifiedName("-")));
+    }
+  }
+
+  private List<String> printedRows(CommandSpec command) {
+    return printedRows.getOrDefault(command, List.of());
+  }
+
+  private long sharedRows(CommandSpec other, List<String> rows) {
+    return printedRows(other).stream().filter(rows::contains).count();
   }
 
   private static List<String> argumentRows(CommandSpec command) {
@@ -88,7 +179,11 @@ final class CommandsPageTest {
 
   private static String commandRow(CommandSpec command) {
     String summary = text(description(command).findFirst().orElseThrow());
-    return "| [%s](#%s) | %s |".formatted(command.name(), command.qualifiedName("-"), summary);
+    return "| %s | %s |".formatted(link(command), summary);
+  }
+
+  private static String link(CommandSpec command) {
+    return "[%s](#%s)".formatted(command.name(), command.qualifiedName("-"));
   }
 
   private static Stream<String> description(CommandSpec command) {

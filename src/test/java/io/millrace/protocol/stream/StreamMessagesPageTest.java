@@ -2,6 +2,7 @@ package io.millrace.protocol.stream;
 
 import static io.millrace.testing.GeneratedPage.escape;
 import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.GeneratedPage;
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.junit.jupiter.api.Test;
@@ -29,15 +32,45 @@ final class StreamMessagesPageTest {
       A fingerprint is the eight bytes that follow `C3 01`, in wire order. Defaults apply only to \
       JSON.
 
-      A `requestId` is a long that the client chooses, and that the reply returns.
+      A `requestId` is a long that the client chooses, and that the reply returns. Any request \
+      can get an [error](#error) as its reply.
+
+      Where a message begins with `requestId` or with the following fields, they are only \
+      named. They have no default.
+
+      | field | type | description |
+      |---|---|---|
+      | `streamId` | int | The stream. |
+      | `topic` | string | Name of the topic. |
+      | `partition` | int | Number of the partition. |
 
       ## Messages
       """;
 
-  private static final Set<String> REQUEST_ID_ROWS =
-      Set.of(
-          "| `requestId` | long |  | Returned in the reply. |\n",
-          "| `requestId` | long |  | From the request. |\n");
+  /** The fields that the introduction describes, by name and type, with their usual texts. */
+  private static final Map<String, Set<String>> COMMON_FIELDS =
+      Map.of(
+          "requestId long",
+          Set.of(
+              "Returned in the reply.",
+              "Repeated in the reply.",
+              "From the request.",
+              "That of the request."),
+          "streamId int",
+          Set.of("The stream."),
+          "topic string",
+          Set.of("Name of the topic.", "The name.", "The topic.", "The topic's name."),
+          "partition int",
+          Set.of("Number of the partition.", "The partition.", "The partition's number."));
+
+  private static final Pattern RETURNED_IN = Pattern.compile("Returned in ([\\w, ]+) or error\\.");
+
+  /** The messages that begin with all fields of another one. */
+  private static final Map<String, MessageType> EXTENDS =
+      Map.of(
+          "subscribeFiltered", MessageType.SUBSCRIBE,
+          "subscribeWorker", MessageType.SUBSCRIBE_QUEUE,
+          "handleDeadLetters", MessageType.PURGE_QUEUE);
 
   private final Map<String, String> nestedTypes = new TreeMap<>();
 
@@ -59,26 +92,82 @@ final class StreamMessagesPageTest {
   }
 
   private String section(String title, Schema record) {
-    String text = "\n### %s\n\n%s\n\n".formatted(title, escape(record.getDoc()));
-    List<String> rows = record.getFields().stream().map(this::row).toList();
-    if (!rows.isEmpty() && REQUEST_ID_ROWS.contains(rows.get(0))) {
-      if (rows.size() == 1) {
-        return text + "Only field: `requestId`\n";
-      }
-      text += "Fields after `requestId`:\n\n";
-      rows = rows.subList(1, rows.size());
+    List<Schema.Field> fields = record.getFields();
+    String replies = fields.isEmpty() ? "" : replies(fields.get(0));
+    String text = "\n### %s\n\n%s%s\n\n".formatted(title, escape(record.getDoc()), replies);
+    MessageType base = EXTENDS.get(title);
+    if (base != null) {
+      return text + extension(base, fields);
     }
-    return text
-        + "| field | type | default | description |\n|---|---|---|---|\n"
-        + String.join("", rows);
+    List<Schema.Field> common = fields.stream().takeWhile(this::isCommon).toList();
+    List<Schema.Field> others = fields.subList(common.size(), fields.size());
+    String names = common.stream().map(field -> "`" + field.name() + "`").collect(joining(", "));
+    if (others.isEmpty()) {
+      return text + (common.size() == 1 ? "Only field: " : "Only fields: ") + names + "\n";
+    }
+    if (others.size() == 1) {
+      String start = common.isEmpty() ? "Only field: " : "After " + names + " comes ";
+      return text + start + sentence(others.get(0));
+    }
+    return text + (common.isEmpty() ? "" : "Fields after " + names + ":\n\n") + table(others);
   }
 
-  private String row(Schema.Field field) {
-    GenericData data = GenericData.get();
-    String value =
-        field.hasDefaultValue() ? "`" + data.toString(data.getDefaultValue(field)) + "`" : "";
-    return "| `%s` | %s | %s | %s |\n"
+  private boolean isCommon(Schema.Field field) {
+    Set<String> texts = COMMON_FIELDS.get(field.name() + " " + typeName(field.schema()));
+    return texts != null
+        && !field.hasDefaultValue()
+        && (texts.contains(escape(field.doc())) || !replies(field).isEmpty());
+  }
+
+  /** A sentence that names a request's replies, if the text of its request id does only that. */
+  private static String replies(Schema.Field field) {
+    Matcher replies = RETURNED_IN.matcher(escape(field.doc()));
+    return replies.matches()
+        ? " The reply is `" + replies.group(1).replace(", ", "` or `") + "`."
+        : "";
+  }
+
+  private String extension(MessageType base, List<Schema.Field> fields) {
+    String name = base.jsonName();
+    List<Schema.Field> inherited = base.schema().getFields();
+    assertThat(fields.subList(0, inherited.size())).isEqualTo(inherited);
+    StringBuilder text = new StringBuilder();
+    for (Schema.Field field : inherited) {
+      String doc = escape(fields.get(field.pos()).doc());
+      if (!doc.equals(escape(field.doc())) && !doc.equals("As in " + name + ".")) {
+        text.append("\n`%s`: %s\n".formatted(field.name(), doc));
+      }
+    }
+    return "Fields after those of [%s](#%s):\n\n".formatted(name, name.toLowerCase(Locale.ROOT))
+        + table(fields.subList(inherited.size(), fields.size()))
+        + text;
+  }
+
+  /** The table of fields, with a column for defaults if one of them has a default. */
+  private String table(List<Schema.Field> fields) {
+    boolean defaults = fields.stream().anyMatch(Schema.Field::hasDefaultValue);
+    String header =
+        defaults
+            ? "| field | type | default | description |\n|---|---|---|---|\n"
+            : "| field | type | description |\n|---|---|---|\n";
+    return header + fields.stream().map(field -> row(field, defaults)).collect(joining());
+  }
+
+  private String row(Schema.Field field, boolean defaults) {
+    String value = defaults ? defaultValue(field) + " | " : "";
+    return "| `%s` | %s | %s%s |\n"
         .formatted(field.name(), typeName(field.schema()), value, escape(field.doc()));
+  }
+
+  private String sentence(Schema.Field field) {
+    String value = field.hasDefaultValue() ? ", default " + defaultValue(field) : "";
+    return "`%s` (%s%s): %s\n"
+        .formatted(field.name(), typeName(field.schema()), value, escape(field.doc()));
+  }
+
+  private static String defaultValue(Schema.Field field) {
+    GenericData data = GenericData.get();
+    return field.hasDefaultValue() ? "`" + data.toString(data.getDefaultValue(field)) + "`" : "";
   }
 
   /** The name of a type, with union branches in wire order. A record also gets its own section. */
