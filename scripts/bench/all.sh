@@ -26,8 +26,8 @@ choose_case() {
     start) minutes=3 script='starts.sh' long='' short='ARCHIVE_SECONDS=20' ;;
     returning) minutes=6 script='backlogs.sh catch-up' long='SCALE=0.4' short='SCALE=0.1 AGE_SECONDS=0' ;;
     quiet) minutes=3 script='quiet.sh' long='' short="PARTITIONS=30 $brief" ;;
-    replicas) minutes=4 script='compare.sh kafka target/millrace.jar 3-replicas' long="$paced WARM_UP_SECONDS=60 RATE=3000" short="$paced $brief RATE=100" ;;
-    steady) minutes=3 script='compare.sh kafka target/millrace.jar 12-partitions-tuned' long="$paced WARM_UP_SECONDS=30" short="$paced $brief RATE=500" ;;
+    replicas) minutes=5 script='compare.sh kafka target/millrace.jar 3-replicas' long="$paced WARM_UP_SECONDS=90 RATE=3000" short="$paced $brief RATE=100" ;;
+    steady) minutes=4 script='compare.sh kafka target/millrace.jar 12-partitions-tuned' long="$paced WARM_UP_SECONDS=60" short="$paced $brief RATE=500" ;;
     java-client) minutes=2 script='clients.sh tcp send-1000 drain-1000' long='MEASURED_SECONDS=4' short=$brief ;;
     producers) minutes=2 script='clients.sh tcp apache-16' long='WARM_UP_SECONDS=25 MEASURED_SECONDS=4' short=$brief ;;
     sockets)
