@@ -20,6 +20,9 @@ import io.millrace.quota.NodeQuotas;
 import io.millrace.server.StartWait.Activity;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntSupplier;
@@ -132,7 +135,9 @@ final class AccessStep implements StartStep {
     boolean isOnlyIfMissing =
         settings.get(SecuritySettings.SECURITY_ADMIN_PASSWORD_APPLY) == PasswordApply.CHANGED
             && !reset
-            && ofFile.filter(password -> !last.differsFrom(password)).isPresent();
+            && ofFile.isPresent()
+            && !last.differsFrom(ofFile.get())
+            && !isFirstPasswordFile(ofFile.get());
     boolean isAdminAsListed = true;
     for (AccessChange change : listed.changes(users().users(), directoryId)) {
       if (change instanceof AccessChange.StoreUser store) {
@@ -150,6 +155,16 @@ final class AccessStep implements StartStep {
       last.keep(ofFile.get());
     }
     return isAdminAsListed;
+  }
+
+  /**
+   * Whether this node gets its first password file, after it has made another password for admin,
+   * as when {@code cluster setup} adopts it. A new disk has made none.
+   */
+  private boolean isFirstPasswordFile(String password) throws IOException {
+    Path directory = data.directory().path();
+    return Files.notExists(directory.resolve(LastAdminPassword.NAME))
+        && new FirstAdministrator(directory, settings).hasOtherPassword(password);
   }
 
   private void storeListed(AccessChange.StoreUser store, boolean isOfFile) throws Exception {

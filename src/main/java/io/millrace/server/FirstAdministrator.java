@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.model.UserText;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
@@ -69,9 +70,18 @@ final class FirstAdministrator {
   /** Writes the log-in beside the present file. */
   void write(String password) throws IOException {
     discard();
-    // Escaped for JAAS, and then for a properties file.
-    String escaped = password.replaceAll("[\\\\\"]", "\\\\$0").replace("\\", "\\\\");
-    Files.writeString(Files.createFile(fresh, onlyForOwner()), properties(escaped));
+    Files.writeString(Files.createFile(fresh, onlyForOwner()), properties(escaped(password)));
+  }
+
+  /** Whether the present file exists, and lacks this password. */
+  boolean hasOtherPassword(String password) throws IOException {
+    return Files.exists(file)
+        && !UserText.readOrLatin1(file).contains("password=\"" + escaped(password) + "\"");
+  }
+
+  /** The password, escaped for JAAS and then for a properties file. */
+  private static String escaped(String password) {
+    return password.replaceAll("[\\\\\"]", "\\\\$0").replace("\\", "\\\\");
   }
 
   /** The cluster has stored the user. */

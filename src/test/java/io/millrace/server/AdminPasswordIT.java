@@ -92,6 +92,19 @@ class AdminPasswordIT {
     }
   }
 
+  @Test
+  void shouldApplyTheFirstFileOfANodeButNotAfterALostHash() throws Exception {
+    // given
+    Files.delete(data.resolve(LastAdminPassword.NAME));
+
+    // when, then
+    assertStartGives("second");
+
+    data = folder.resolve("adopted");
+    start("security.admin.password.file", "").close();
+    assertStartGives("leaked");
+  }
+
   @ParameterizedTest
   @CsvSource({"security.admin.password.apply, always", "security.admin.reset, true"})
   void shouldApplyAnUnchangedFileOnRequest(String setting, String value) throws Exception {
