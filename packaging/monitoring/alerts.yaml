@@ -66,7 +66,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot open {{ $value }} logs"
           description: Its disk failed or files are corrupt. The node's log names them.
-          runbook_url: http://localhost:8080/docs/operate/recovery.html#corrupt-partitions
+          runbook_url: http://localhost:8080/docs/reference/recovery.html#disks
       - alert: MillraceUnderReplicatedPartitions
         expr: sum by (job, namespace) (millrace_replica_under_replicated_partitions) > 0
         for: 10m
@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync its logs"
           description: Its disk is slow or overloaded. A power failure would lose the unsynced records on this node.
-          runbook_url: http://localhost:8080/docs/operate/durability.html#durability-guarantees
+          runbook_url: http://localhost:8080/docs/reference/recovery.html#disks
       - alert: MillraceUncleanablePartitions
         expr: sum by (job, namespace, instance) (millrace_log_cleaner_uncleanable_partitions) > 0
         for: 10m
@@ -90,7 +90,7 @@ groups:
         annotations:
           summary: "{{ $value }} compacted partitions on {{ $labels.instance }} cannot be compacted"
           description: Their logs keep growing. The node's log names them and the cause.
-          runbook_url: http://localhost:8080/docs/operate/running-a-cluster.html#detecting-corruption
+          runbook_url: http://localhost:8080/docs/operate/troubleshooting.html#disk-usage-is-too-high
       - alert: MillraceStateNearBudget
         expr: max by (job, namespace) (millrace_state_memory_used_bytes / millrace_state_memory_limit_bytes) > 0.8
         for: 5m
@@ -122,7 +122,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
           description: "At the limit it accepts no connections. Raise LimitNOFILE of the service, or 'ulimit -n'."
-          runbook_url: http://localhost:8080/docs/operate/production-checklist.html#machines
+          runbook_url: http://localhost:8080/docs/reference/recovery.html#disks
       - alert: MillraceGroupBehind
         expr: max by (job, namespace, group, topic) (millrace_group_lag_seconds) > 900
         for: 5m

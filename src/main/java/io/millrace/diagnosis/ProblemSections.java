@@ -14,7 +14,10 @@ public final class ProblemSections {
       List.of(
           at("build/deduplication.html#sizing", Kind.MESSAGE_IDS_NEAR_LIMIT),
           at("build/deduplication.html#troubleshooting", Kind.MESSAGE_IDS_UNCHECKED),
-          at("build/filters-and-tables.html#troubleshooting", Kind.SPLIT_KEYS),
+          at(
+              "build/filters-and-tables.html#troubleshooting",
+              Kind.SPLIT_KEYS,
+              Kind.KEY_INDEX_INCOMPLETE),
           at("build/key-history-and-rows.html#the-index", Kind.KEY_SCANS),
           at("build/queues.html#inspect-and-redeliver-dead-letters", Kind.QUEUE_DEAD_LETTERS),
           at("build/queues.html#delayed-and-scheduled-jobs", Kind.QUEUE_INVALID_DUE_TIME),
@@ -30,7 +33,7 @@ public final class ProblemSections {
           at("build/queues.html#long-jobs", Kind.QUEUE_LOCKS_EXPIRE),
           at("build/queues.html#monitor-a-queue", Kind.QUEUE_BEHIND, Kind.NO_WORKERS),
           at("operate/authentication-and-acls.html#quotas", Kind.CLIENT_SLOWED),
-          at("operate/cluster-links.html#failover", Kind.SOURCE_STILL_WRITTEN),
+          at("operate/cluster-links.html#4-cut-over", Kind.SOURCE_STILL_WRITTEN),
           at(
               "operate/cluster-links.html#monitor-and-throttle-a-link",
               Kind.MIRROR_STOPPED,
@@ -39,6 +42,7 @@ public final class ProblemSections {
               Kind.MIRROR_MISSED_RECORDS),
           at("operate/configuration.html#topic-defaults", Kind.RETENTION_DIFFERS),
           new Section("operate/deleting-data.html#a-deleted-topic", List.of(TOPIC_DELETED)),
+          at("operate/erasing-records.html#when-the-bytes-are-gone", Kind.ERASURE_BLOCKED),
           at("operate/listeners.html#troubleshooting", Kind.ADVERTISED_ADDRESS),
           at("operate/monitoring.html#consumer-lag", Kind.GROUP_BEHIND, Kind.NO_MEMBERS),
           at(
@@ -51,14 +55,8 @@ public final class ProblemSections {
               Kind.GROUP_MISSED_RECORDS),
           at("operate/recovery.html#a-full-disk", Kind.DISK_FULL),
           at("operate/recovery.html#a-node-is-down", Kind.NODE_AWAY),
-          at("operate/recovery.html#corrupt-partitions", Kind.RECORDS_LOST, Kind.DISK_FAILED),
+          at("operate/recovery.html#corrupt-partitions", Kind.RECORDS_LOST),
           at("operate/recovery.html#loss-of-quorum", Kind.NO_CONTROLLER),
-          at("operate/recovery.html#replacing-a-node-or-its-disk", Kind.LOG_DOWNLOAD),
-          at(
-              "operate/running-a-cluster.html#detecting-corruption",
-              Kind.ERASURE_BLOCKED,
-              Kind.KEY_INDEX_INCOMPLETE,
-              Kind.QUEUE_UNREADABLE),
           at("operate/running-a-cluster.html#failover", Kind.FAILOVER_UNFINISHED, Kind.NO_LEASE),
           at("operate/running-a-cluster.html#rack-awareness", Kind.SHARED_RACK),
           at("operate/running-a-cluster.html#replication-factor", Kind.MISSING_REPLICAS),
@@ -84,13 +82,13 @@ public final class ProblemSections {
           at(
               "operate/tiered-storage.html#object-store-outages",
               Kind.STORE_FAILS,
-              Kind.UPLOADS_LATE,
-              Kind.SWEEP_FAILS),
+              Kind.UPLOADS_LATE),
           at(
               "operate/tiered-storage.html#restoring-a-cluster",
               Kind.RESTORE_UNFINISHED,
               Kind.UNRESTORED_BACKUP),
           at("operate/tiered-storage.html#setting-it-up", Kind.LOCAL_RETENTION_UNUSED),
+          at("operate/tiered-storage.html#topics-that-stay-on-the-nodes", Kind.LOG_DOWNLOAD),
           at(
               "operate/tls.html#renewing-certificates",
               Kind.CERTIFICATE_INVALID,
@@ -116,21 +114,26 @@ public final class ProblemSections {
           at("operate/upgrading.html#rolling-upgrade", Kind.UPGRADE_PENDING),
           at("reference/memory.html#budgets", Kind.MEMORY_BUDGET_FULL),
           at("reference/queues.html#memory", Kind.QUEUE_STATE_LIMIT),
-          at("reference/queues.html#rare-failures", Kind.QUEUE_STATE_UNWRITTEN),
-          at("reference/queues.html#settings", Kind.QUEUE_LOCK_LIMIT),
-          at("reference/recovery.html#clocks", Kind.CLOCK_AHEAD),
-          at("reference/recovery.html#elections", Kind.SINGLE_LOG_ELECTION),
           at(
-              "reference/recovery.html#object-store-mismatch",
-              Kind.STORE_NOT_OWNED,
-              Kind.UNNAMED_FOLDERS),
+              "reference/queues.html#rare-failures",
+              Kind.QUEUE_STATE_UNWRITTEN,
+              Kind.QUEUE_UNREADABLE),
+          at("reference/queues.html#settings", Kind.QUEUE_LOCK_LIMIT),
+          at("reference/recovery.html#after-a-power-loss", Kind.SINGLE_LOG_ELECTION),
+          at("reference/recovery.html#clocks", Kind.CLOCK_AHEAD),
+          at("reference/recovery.html#disks", Kind.DISK_FAILED),
+          at("reference/recovery.html#object-store-mismatch", Kind.STORE_NOT_OWNED),
           at("reference/recovery.html#records-in-stray", Kind.STRAY_FOLDERS),
           at("reference/recovery.html#retention-of-unconfirmed-records", Kind.UNCONFIRMED_RECORDS),
           at("reference/sizing.html#crowds-of-readers", Kind.SUBSCRIPTIONS_WAIT),
           at(
               "reference/tiered-storage.html#missing-or-corrupt-objects",
               Kind.OBJECT_NEEDED,
-              Kind.OBJECTS_DAMAGED));
+              Kind.OBJECTS_DAMAGED),
+          at(
+              "reference/tiered-storage.html#unused-objects-and-orphaned-folders",
+              Kind.SWEEP_FAILS,
+              Kind.UNNAMED_FOLDERS));
 
   private record Section(String address, List<String> idPrefixes) {}
 

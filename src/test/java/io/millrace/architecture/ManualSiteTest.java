@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The manual as the build has rendered it for the jar, and the product's links to it. */
 class ManualSiteTest {
@@ -132,6 +134,44 @@ class ManualSiteTest {
         .isPresent();
     assertThat(ProblemSections.ofId("")).isEmpty();
     assertThat(ProblemSections.ofId("of-a-later-release:node 1")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SINGLE_LOG_ELECTION, single-log-election",
+    "UNNAMED_FOLDERS, orphaned",
+    "SWEEP_FAILS, cleanup",
+    "ERASURE_BLOCKED, decompression.max.bytes",
+    "KEY_INDEX_INCOMPLETE, KEY_INDEX_INCOMPLETE",
+    "SPLIT_KEYS, KEY_IN_SEVERAL_PARTITIONS",
+    "LOG_DOWNLOAD, download",
+    "DISK_FAILED, cannot be opened",
+    "SOURCE_STILL_WRITTEN, still receives writes",
+    "QUEUE_STATE_UNWRITTEN, cannot store",
+    "QUEUE_UNREADABLE, cannot read"
+  })
+  void shouldExplainAProblemInItsSection(Problem.Kind kind, String words) {
+    assertThat(section(ProblemSections.ofId(kind.idPrefix()).orElseThrow())).contains(words);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "MillraceUncleanablePartitions, compaction disabled",
+    "MillraceOfflineReplicas, cannot be opened",
+    "MillraceSlowDisk, Syncs take",
+    "MillraceFewFilesLeft, ulimit"
+  })
+  void shouldExplainAnAlertInItsSection(String alert, String words) throws IOException {
+    String link = "(?s)alert: " + alert + "\\s.*?runbook_url: http://localhost:8080(\\S+)";
+    assertThat(section(all(link, "packaging/monitoring/alerts.yaml").get(0))).contains(words);
+  }
+
+  /** The HTML from the address's heading to the next one. */
+  private static String section(String address) {
+    URI uri = URI.create(address);
+    String page = FILES.get(uri.getPath());
+    return page.substring(page.indexOf(" id=\"" + uri.getFragment() + "\""))
+        .split("<h\\d|</main>", 2)[0];
   }
 
   @Test
