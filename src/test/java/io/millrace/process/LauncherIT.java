@@ -53,6 +53,27 @@ class LauncherIT {
     assertThat(errorsOf("topic", "list")).isEmpty();
   }
 
+  @Test
+  void shouldFindItsJarWhenCdpathIsExported() throws Exception {
+    // given
+    Path bin = Files.createDirectory(home.resolve("bin"));
+    Files.copy(Path.of("scripts/millrace"), bin.resolve("millrace"));
+    Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$@\"\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    Path jar = Files.createFile(home.resolve("millrace.jar")).toRealPath();
+    ProcessBuilder launcher =
+        new ProcessBuilder("bash", "bin/millrace", "version").directory(home.toFile());
+    launcher.environment().put("JAVA_HOME", home.toString());
+    launcher.environment().put("CDPATH", ".");
+    launcher.environment().remove("MILLRACE_JAR");
+
+    // when
+    byte[] printed = launcher.redirectErrorStream(true).start().getInputStream().readAllBytes();
+
+    // then
+    assertThat(printed).asString(StandardCharsets.UTF_8).contains("-jar " + jar + " version");
+  }
+
   @ParameterizedTest
   @CsvSource({"17.0.15, true", "24, true", "25.0.3, false", "170, false"})
   void shouldSlowTheSamplerOnlyOfAJdkThatHasOne(String version, boolean isSlowed) throws Exception {
