@@ -34,13 +34,35 @@ final class ManualRoutes implements HttpRoutes {
   /** The end of a gzip file, which has the checksum and the length of its content. */
   private static final int TRAILER_BYTES = 8;
 
+  /** The page for an address that the manual lacks. Its parameter is the path to the index. */
+  private static final String MISSING_PAGE =
+      """
+      <!doctype html>
+      <html lang="en">
+      <meta name="viewport" content="width=device-width, initial-scale=1">
+      <title>No such page · Millrace</title>
+      <link rel="stylesheet" href="%1$sassets/manual.css">
+      <main class="missing">
+      <h1>The manual has no such page</h1>
+      <p>The address may be mistyped, or belong to another release.</p>
+      <p><a href="%1$sindex.html">Browse or search the manual</a></p>
+      </main>
+      """;
+
   private final OutgoingMemory memory;
 
   ManualRoutes(OutgoingMemory memory) {
     this.memory = memory;
   }
 
-  private record File(Buffer content, String tag) {}
+  private sealed interface Found {}
+
+  private record File(Buffer content, String tag) implements Found {}
+
+  /** The page that an inexact address means, relative to that address. */
+  private record Elsewhere(String location) implements Found {}
+
+  private record Missing(boolean hasIndex) implements Found {}
 
   @Override
   public void mount(Resources resources) {
@@ -54,7 +76,7 @@ final class ManualRoutes implements HttpRoutes {
     String path = context.normalizedPath();
     if (!path.startsWith(PATH)) {
       // Relative, as the pages' links are, because a proxy may serve the node below a path.
-      context.response().setStatusCode(302).putHeader(HttpHeaders.LOCATION, "docs/").end();
+      redirect(context, "docs/");
       return;
     }
     String name = path.substring(PATH.length()) + (path.endsWith("/") ? "index.html" : "");
@@ -64,22 +86,27 @@ final class ManualRoutes implements HttpRoutes {
         .executeBlocking(() -> read(name, isCompressed))
         // Many requests may have been admitted while their files were read.
         .andThen(read -> memory.requireRoom())
-        .onSuccess(file -> send(context, name, file, isCompressed))
+        .onSuccess(
+            found -> {
+              if (found instanceof File file) {
+                send(context, name, file, isCompressed);
+              } else if (found instanceof Elsewhere page) {
+                redirect(context, page.location());
+              } else {
+                refuse(context, name, (Missing) found);
+              }
+            })
         .onFailure(context::fail);
   }
 
-  private static File read(String name, boolean isCompressed) throws IOException {
+  private static Found read(String name, boolean isCompressed) throws IOException {
     byte[] stored;
     try (InputStream in =
         NAME.matcher(name).matches()
             ? ManualRoutes.class.getResourceAsStream(FOLDER + name + ".gz")
             : null) {
       if (in == null) {
-        throw new StreamException(
-            ErrorCode.NOT_FOUND,
-            ManualRoutes.class.getResource(FOLDER + "index.html.gz") == null
-                ? "this build has no manual; Maven renders it"
-                : "the manual has no such page; its index is at " + PATH);
+        return guess(name);
       }
       stored = in.readAllBytes();
     }
@@ -92,6 +119,46 @@ final class ManualRoutes implements HttpRoutes {
     }
     try (InputStream plain = new GZIPInputStream(new ByteArrayInputStream(stored))) {
       return new File(Buffer.buffer(plain.readAllBytes()), tag);
+    }
+  }
+
+  /** Users leave out the extension or a folder's slash, or type the name of the Markdown file. */
+  private static Found guess(String name) {
+    String stem = name.replaceFirst("\\.md$", "");
+    String last = stem.substring(stem.lastIndexOf('/') + 1);
+    if (has(stem + ".html")) {
+      return new Elsewhere(last + ".html");
+    } else if (has(stem + "/index.html")) {
+      return new Elsewhere(last + "/");
+    } else if (last.equals("README") && has(stem.replaceFirst("README$", "index.html"))) {
+      return new Elsewhere("./");
+    }
+    return new Missing(has("index.html"));
+  }
+
+  private static boolean has(String name) {
+    return NAME.matcher(name).matches()
+        && ManualRoutes.class.getResource(FOLDER + name + ".gz") != null;
+  }
+
+  private static void redirect(RoutingContext context, String location) {
+    context.response().setStatusCode(302).putHeader(HttpHeaders.LOCATION, location).end();
+  }
+
+  private static void refuse(RoutingContext context, String name, Missing missing) {
+    String accepted = context.request().getHeader(HttpHeaders.ACCEPT);
+    if (accepted != null && accepted.contains("text/html") && missing.hasIndex()) {
+      String root = "../".repeat((int) name.chars().filter(each -> each == '/').count());
+      ConsoleRoutes.respond(context, ConsoleFiles.typeOf("index.html"), "no-store")
+          .setStatusCode(404)
+          .end(MISSING_PAGE.formatted(root));
+    } else {
+      context.fail(
+          new StreamException(
+              ErrorCode.NOT_FOUND,
+              missing.hasIndex()
+                  ? "the manual has no such page; its index is at " + PATH
+                  : "this build has no manual; Maven renders it"));
     }
   }
 

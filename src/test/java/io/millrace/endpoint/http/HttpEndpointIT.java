@@ -379,4 +379,30 @@ class HttpEndpointIT {
       assertThat(missing.body()).as(path).contains("the manual has no such page");
     }
   }
+
+  @Test
+  void shouldLeadFromAnInexactAddressToThePageOfTheManual() {
+    Map.of(
+            "operate/tls", "tls.html",
+            "operate/tls.md", "tls.html",
+            "reference", "reference/",
+            "reference/README.md", "./",
+            "conf/server.yaml", "server.yaml.html")
+        .forEach(
+            (typed, page) ->
+                assertThat(server.get("/docs/" + typed).headers().firstValue("location"))
+                    .as(typed)
+                    .contains(page));
+  }
+
+  @Test
+  void shouldShowABrowserTheWayFromAMissingPageToTheManual() {
+    // when
+    HttpResponse<String> missing = server.get("/docs/operate/tsl.html", "Accept", "text/html");
+
+    // then
+    assertThat(missing.statusCode()).isEqualTo(404);
+    assertThat(missing.headers().firstValue("content-type").orElseThrow()).startsWith("text/html");
+    assertThat(missing.body()).contains("href=\"../index.html\"").doesNotContain("tsl");
+  }
 }
