@@ -84,7 +84,8 @@ final class WhyCommand extends Subcommand implements Callable<Integer> {
                     + Escapes.show(name)
                     + " ".repeat(width - name.length() + 2)
                     + Escapes.show(value)));
-    ProblemSections.ofId(problem.id()).ifPresent(path -> out.println("Manual: " + path));
+    ProblemSections.ofId(problem.id())
+        .ifPresent(path -> out.println("Manual: " + path + " on any node's HTTP port"));
     if (!problem.todo().isEmpty()) {
       out.println("To do: " + Escapes.show(problem.todo()));
     }

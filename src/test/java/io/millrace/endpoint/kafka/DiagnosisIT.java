@@ -154,7 +154,8 @@ class DiagnosisIT {
     List<String> lines = TerminalRun.run(words.toArray(new String[0])).lines().toList();
     if (lines.size() > 1) {
       assertThat(lines.get(1)).startsWith("Why: ");
-      assertThat(lines).anyMatch(line -> line.matches("Manual: /docs/\\S+\\.html#\\S+"));
+      assertThat(lines)
+          .anyMatch(line -> line.matches("Manual: /docs/\\S+\\.html#\\S+ on any node's HTTP port"));
       assertThat(lines).anyMatch(line -> line.startsWith("To do: "));
       assertThat(TerminalRun.paste(lines.get(lines.size() - 1).strip())).isNotEmpty();
     }
