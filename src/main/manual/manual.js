@@ -52,6 +52,7 @@ function setUpMenu() {
     button.focus();
   });
   addEventListener('hashchange', () => show(false));
+  addEventListener('pagehide', () => show(false));
   new ResizeObserver(() => button.offsetParent || show(false)).observe(button);
   const current = pages.querySelector('[aria-current]');
   if (current instanceof HTMLElement) pages.scrollTop = current.offsetTop - pages.clientHeight * 0.75;
@@ -69,11 +70,21 @@ function setUpText() {
   }
 }
 
+/**
+ * What a reader pastes: of a terminal session, only the commands.
+ * @param {HTMLElement} block
+ */
+function textToCopy(block) {
+  const text = block.textContent ?? '';
+  const commands = text.match(/(?<=^\$ )(?:.*\\\n)*.*/gm);
+  return commands && block.querySelector('.language-console') ? commands.join('\n') : text;
+}
+
 /** @param {HTMLElement} block */
 function addCopyButton(block) {
   const button = element('button', {}, 'Copy');
   button.addEventListener('click', async () => {
-    button.textContent = await navigator.clipboard.writeText(block.textContent ?? '').then(() => 'Copied', () => 'Not copied');
+    button.textContent = await navigator.clipboard.writeText(textToCopy(block)).then(() => 'Copied', () => 'Not copied');
     setTimeout(() => { button.textContent = 'Copy'; }, COPIED_MS);
   });
   const frame = element('div', {className: 'code'});
@@ -130,13 +141,18 @@ function setUpSearch() {
     isEntered = false;
   };
   const ask = () => {
+    show(field.value.trim() !== '');
+    // Browsers start no worker from a file.
+    if (location.protocol === 'file:') {
+      status.textContent = 'The search needs a web server. Open /docs/ on a node, or serve this folder.';
+      return;
+    }
     if (!worker) {
       status.textContent = 'Loading the search…';
       worker = Object.assign(new Worker(new URL('search.js', ASSETS)), {onmessage: answer, onerror: fail});
     }
     isEntered = false;
     worker.postMessage(field.value);
-    show(field.value.trim() !== '');
   };
 
   field.addEventListener('focus', ask);

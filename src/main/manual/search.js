@@ -23,11 +23,14 @@ const CANDIDATES = 80;
 const EXCERPT_LENGTH = 150;
 
 /** Stems that mean the same. The stemmer makes "ad" of "adding", and "tl" of "TLS". */
-const SYNONYMS = new Map([['broker', 'node'], ['messag', 'record'], ['ssl', 'tl'], ['config', 'configur'], ['k8', 'kubernet'], ['ad', 'add']]);
+const SYNONYMS = new Map([['broker', 'node'], ['messag', 'record'], ['ssl', 'tl'], ['config', 'configur'], ['k8', 'kubernet'], ['ad', 'add'],
+  ['increas', 'add']]);
 /** Verbs with which users begin a task, and which say nothing of its subject. */
 const TASK = /^\s*(how (to|do i) )?(enable|configure|set ?up|turn on|use)\s+(?=\S)/i;
 /** A word, or a name of several words such as retention.ms or DISK_FULL. */
 const NAME = /[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu;
+/** An exception of Kafka's Java client, as a stack trace has it. */
+const EXCEPTION = /(?:[a-z]+\.)*([A-Z]\w+)Exception\b/g;
 /** The weights of pages that fewer readers look for than for a guide. The first match counts. */
 const WEIGHTS = new Map([[/^(internals\/|releases\/|DESIGN|CONTRIBUTING|CHANGELOG|reference\/stream-)/, 0.5], [/^(reference|conf)\//, 0.8]]);
 
@@ -92,6 +95,16 @@ function expand(index, term) {
   }
   return [];
 }
+
+/**
+ * A query with the error code in place of each exception that has one, such as NOT_ENOUGH_REPLICAS.
+ * @param {any} index
+ * @param {string} query
+ */
+const withErrorCodes = (index, query) => query.replace(EXCEPTION, (_, /** @type {string} */ name) => {
+  const code = name.replace(/\B[A-Z]/g, '_$&').toLowerCase();
+  return code.includes('_') && code in index.invertedIndex ? code : `${name}Exception`;
+});
 
 /**
  * How much better a section is if the query is its heading or a key, or stands in it as a phrase.
@@ -159,5 +172,5 @@ const loaded = fetch('sections.json').then((response) => response.json()).then((
 
 // An answer without results says that the sections could not be loaded.
 onmessage = ({data: query}) => loaded.then(
-  ({sections, index}) => postMessage({query, results: search(sections, index, query.replace(TASK, ''))}),
+  ({sections, index}) => postMessage({query, results: search(sections, index, withErrorCodes(index, query.replace(TASK, '')))}),
   () => postMessage({query}));

@@ -15,6 +15,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.junit.jupiter.api.AfterAll;
@@ -596,5 +597,106 @@ new Promise((done) => {
     assertThat(search.misses(ManualSearch.queries())).hasSizeLessThanOrEqualTo(3);
     assertThat(ManualSearch.settings()).containsKey("http.port");
     assertThat(search.misses(ManualSearch.settings())).isEmpty();
+    assertThat(
+            search.misses(
+                Map.of(
+                    "org.apache.kafka.common.errors.NotEnoughReplicasException",
+                        List.of("operate/troubleshooting.html#producers-get-errors"),
+                    "increase partitions",
+                        List.of("operate/running-a-cluster.html#managing-topics"),
+                    "change port", List.of("operate/installing.html#ports-and-remote-clients"))))
+        .isEmpty();
+  }
+
+  @Test
+  @Order(23)
+  void shouldCopyTheCommandsOfASessionWithoutPromptsAndOutput() {
+    // given
+    page.navigate(broker.uri("/docs/operate/monitoring.html").toString());
+    var unused = page.await("document.querySelector('.code button')");
+
+    // when
+    Object copied =
+        page.eval(
+            """
+            new Promise((done) => {
+              navigator.clipboard.writeText = async (text) => done(text);
+              const code = document.querySelector('.language-console');
+              code.textContent = '$ one \\\\\\n  --two\\noutput\\n$ three\\n$5 of output\\n';
+              code.closest('.code').querySelector('button').click();
+            })\
+            """);
+
+    // then
+    assertThat(copied).isEqualTo("one \\\n  --two\nthree");
+  }
+
+  @Test
+  @Order(24)
+  void shouldPrintTheManualDarkOnWhiteWithWholeTables() {
+    // given
+    page.look(720, true);
+    page.navigate(broker.uri("/docs/operate/troubleshooting.html").toString());
+    var unused =
+        page.await(
+            "document.readyState === 'complete' && (document.documentElement.dataset.theme = 'dark')");
+
+    // when
+    page.send("Emulation.setEmulatedMedia", new JsonObject().put("media", "print"));
+    Object scheme = page.eval("getComputedStyle(document.body).colorScheme");
+    Object isCut =
+        page.eval(
+            "[...document.querySelectorAll('table')].some((each) => each.scrollWidth > each.clientWidth)");
+    page.send("Emulation.setEmulatedMedia", new JsonObject().put("media", ""));
+
+    // then
+    assertThat(scheme).isEqualTo("light");
+    assertThat(isCut).isEqualTo(false);
+  }
+
+  @Test
+  @Order(25)
+  void shouldCloseTheMenuOfTheManualBeforeTheBrowserKeepsThePageForItsBackButton() {
+    // given
+    page.look(PHONE, true);
+    page.navigate(broker.uri("/docs/").toString());
+    var unused = page.await("document.readyState === 'complete'");
+    tabTo(".menu");
+    page.press("Enter");
+    assertThat(page.eval("document.querySelector('main').inert")).isEqualTo(true);
+
+    // when
+    unused = page.eval("dispatchEvent(new PageTransitionEvent('pagehide', {persisted: true}))");
+
+    // then
+    assertThat(page.eval("document.querySelector('main').inert")).isEqualTo(false);
+  }
+
+  @Test
+  @Order(26)
+  void shouldNameEveryPageInTheHeaderOnALaptop() throws Exception {
+    // when
+    page.look(1366, false);
+    page.navigate(broker.uri("/?laptop#/").toString());
+    page.awaitText("Highest consumer lag");
+
+    // then
+    assertThat(page.eval("document.querySelector('nav .more').checkVisibility()")).isEqualTo(false);
+    assertThat(console.faults("laptop")).isEmpty();
+  }
+
+  @Test
+  @Order(27)
+  void shouldSayWhyTheManualCannotSearchFromAFolder() {
+    // given
+    page.navigate(Path.of("target/manual/index.html").toUri().toString());
+    var unused = page.await("document.readyState === 'complete'");
+
+    // when
+    page.press("/");
+    page.type("tls");
+
+    // then
+    page.awaitText("The search needs a web server");
   }
 }
