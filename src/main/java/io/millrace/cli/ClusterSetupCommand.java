@@ -174,7 +174,11 @@ final class ClusterSetupCommand extends Subcommand implements Callable<Integer> 
 
   private static String decided(Map<String, String> given) {
     return String.join(
-        ", ", given.keySet().stream().filter(NodeSettings::isDecided).sorted().toList());
+        ", ",
+        given.keySet().stream()
+            .filter(name -> NodeSettings.isDecided(name, given.get(name)))
+            .sorted()
+            .toList());
   }
 
   /** Reads the id without the directory's lock, so that the node can keep running. */

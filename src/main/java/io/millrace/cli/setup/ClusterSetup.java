@@ -52,11 +52,12 @@ public final class ClusterSetup {
    *
    * @throws StreamException INVALID_CONFIG if the change or the directory is wrong
    */
-  public void change(SetupChange change) throws IOException {
+  public void change(SetupChange given) throws IOException {
     SetupPlan before = readPlan();
     if (before.nodes().isEmpty()) {
       throw noSetup();
     }
+    SetupChange change = before.withoutRepeated(given);
     SetupPlan plan = before.with(change);
     List<PlannedNode> gone = new ArrayList<>(before.nodes());
     gone.removeAll(plan.nodes());
@@ -66,6 +67,7 @@ public final class ClusterSetup {
           .write(Authority.pem(Kind.LISTENERS, root.resolve(AUTHORITIES)), password(false));
     }
     SetupFiles.writeSecret(root.resolve(PLAN), plan.toJson());
+    folders.reportMissingFiles(plan, restarted);
     reportPublicSecrets(plan);
     for (PlannedNode node : gone) {
       report.accept(
@@ -136,6 +138,7 @@ public final class ClusterSetup {
         report.accept("unchanged: %s for %s".formatted(folder(node), node.host().name()));
       }
     }
+    folders.reportMissingFiles(plan, created);
     reportUntrusted(plan, listeners);
     reportPublicSecrets(plan);
     if (created.size() < plan.nodes().size() && !plan.settings().equals(before.settings())) {

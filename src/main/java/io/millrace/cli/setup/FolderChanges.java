@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -109,6 +110,23 @@ final class FolderChanges {
         }
       } catch (StreamException e) {
         report.accept("not compared with the new folders: " + e.getMessage());
+      }
+    }
+  }
+
+  /** Names the user's own files that the settings expect in these folders, and that they lack. */
+  void reportMissingFiles(SetupPlan plan, List<PlannedNode> nodes) {
+    String inFolder = NodeSettings.inFolder("");
+    for (PlannedNode node : nodes) {
+      for (Map.Entry<String, String> setting : new TreeMap<>(plan.settings()).entrySet()) {
+        if (setting.getKey().endsWith(".file") && setting.getValue().startsWith(inFolder)) {
+          Path needed = file(node).resolveSibling(setting.getValue().substring(inFolder.length()));
+          if (Files.notExists(needed)) {
+            report.accept(
+                "missing: %s, which %s names; add it, and copy it to the node"
+                    .formatted(needed, setting.getKey()));
+          }
+        }
       }
     }
   }

@@ -14,12 +14,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The settings file of a node's folder. */
 public final class NodeSettings {
   static final String FILE = "server.yaml";
   static final String PASSWORD = "admin.password";
   static final String NODES_AUTHORITY = "nodes-ca.pem";
+
+  private static final String PASSWORD_APPLY = "security.admin.password.apply";
+  private static final String IF_CHANGED = "changed";
 
   /** The settings that the setup writes, and those that would undo them. */
   private static final Pattern DECIDED =
@@ -34,6 +38,14 @@ public final class NodeSettings {
   /** True if the setup takes no value for this setting from its user. */
   public static boolean isDecided(String name) {
     return DECIDED.matcher(name).matches();
+  }
+
+  /**
+   * True if the setup does not take this value from its user. It takes its own rule for the
+   * password of admin, which folders of release 0.9.0 lack.
+   */
+  public static boolean isDecided(String name, @Nullable String value) {
+    return isDecided(name) && !(name.equals(PASSWORD_APPLY) && IF_CHANGED.equals(value));
   }
 
   /** The path of a file beside the settings, wherever the folder is copied. */
@@ -78,7 +90,7 @@ public final class NodeSettings {
     settings.put("cluster.tls.ca", inFolder(NODES_AUTHORITY));
     settings.put("security.mode", "enforce");
     settings.put("security.admin.password.file", inFolder(PASSWORD));
-    settings.put("security.admin.password.apply", "changed");
+    settings.put(PASSWORD_APPLY, IF_CHANGED);
     settings.put("tls.certificate.file", inFolder(Authority.Kind.LISTENERS.certificateFile));
     settings.put("tls.key.file", inFolder(Authority.Kind.LISTENERS.keyFile));
     for (String listener : List.of("tcp", "http", "kafka")) {

@@ -15,7 +15,7 @@ public record SetupChange(Map<String, String> settings, List<String> unset, List
   /** The settings that change, without those that the setup decides. */
   List<String> names() {
     return Stream.concat(settings.keySet().stream(), unset.stream())
-        .filter(name -> !NodeSettings.isDecided(name))
+        .filter(name -> !NodeSettings.isDecided(name, settings.get(name)))
         .distinct()
         .sorted()
         .toList();

@@ -103,7 +103,7 @@ record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings, List<Int
    */
   SetupPlan with(SetupChange change) {
     for (String name : change.names()) {
-      if (nodes.stream().anyMatch(node -> node.own().containsKey(name))) {
+      if (isOwn(name)) {
         throw invalid(
             "each node has its own %s; edit it in that node's %s and in setup.json"
                 .formatted(name, NodeSettings.FILE));
@@ -125,6 +125,20 @@ record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings, List<Int
         nodes.stream().filter(node -> !change.removed().contains(node.id())).toList(),
         common,
         Stream.concat(removed.stream(), change.removed().stream()).distinct().toList());
+  }
+
+  /**
+   * Returns the change without the ports and the data directory that this plan was given already. A
+   * repeated command or a file of settings still has those.
+   */
+  SetupChange withoutRepeated(SetupChange change) {
+    Map<String, String> given = new HashMap<>(change.settings());
+    given.entrySet().removeIf(each -> isOwn(each.getKey()) && settings.entrySet().contains(each));
+    return new SetupChange(given, change.unset(), change.removed());
+  }
+
+  private boolean isOwn(String name) {
+    return nodes.stream().anyMatch(node -> node.own().containsKey(name));
   }
 
   private Named adopt(Named first, Adopted old) {
