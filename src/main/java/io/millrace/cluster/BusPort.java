@@ -35,8 +35,7 @@ final class BusPort {
             .setClusterPingInterval(PING_MS)
             .setClusterPingReplyInterval(PONG_MS)
             .setConnectTimeout(CONNECT_MS)
-            .setReconnectAttempts(0)
-            .setTrustAll(false);
+            .setReconnectAttempts(0);
     config.tls().ifPresent(tls -> tls.applyTo(options, tls.engine()));
     return options;
   }

@@ -138,6 +138,7 @@ public final class ClusterTls {
     running.applyTo(options, peerCertificates());
     options
         .setSsl(true)
+        .setTrustAll(false) // The event bus trusts every server by default.
         .setKeyCertOptions(
             new PemKeyCertOptions()
                 .setCertValue(bytes(own.certificates()))

@@ -298,6 +298,26 @@ class BusGuardIT {
     }
   }
 
+  @Test
+  void shouldCheckTheAuthorityOfOtherNodesAfterARenewal() throws Exception {
+    // given
+    BusNode one = start(1, BusNode.tls("1"));
+    Map<String, String> ofAnotherAuthority = new HashMap<>(BusNode.tls("1"));
+    ofAnotherAuthority.put("node.id", "1");
+    ofAnotherAuthority.put("cluster.tls.ca", BusNode.file("ca-test-only.cert.pem"));
+    ClusterTls changed = ClusterTls.of(BrokerSettings.of(ofAnotherAuthority)).orElseThrow();
+    Object unused = BusNode.await(one.node().useCertificates(changed));
+    BusNode untrusted = start(2, BusNode.tls("2"));
+    BusNode.until(() -> one.node().routes().hasRoute("2"));
+
+    // when
+    one.send(2, 1, 5);
+
+    // then
+    assertThat(one.hint(PeerHint.Kind.CONNECTION_CLOSED).key()).isIn("2", "d-dir-2");
+    assertThat(untrusted.isSilent()).isTrue();
+  }
+
   private static Socket tls(BusNode node, String certificate) throws Exception {
     CertificateFactory x509 = CertificateFactory.getInstance("X.509");
     KeyStore trusted = KeyStore.getInstance("PKCS12");

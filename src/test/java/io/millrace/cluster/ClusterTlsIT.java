@@ -37,7 +37,7 @@ class ClusterTlsIT {
                     SettingPairs.over(
                         BusNode.tls(node), "node.id", node, "tls.engine", "boringssl")))
             .orElseThrow();
-    EventBusOptions options = new EventBusOptions().setTrustAll(false);
+    EventBusOptions options = new EventBusOptions();
     tls.applyTo(options, tls.engine());
     return options.toJson();
   }
