@@ -1,6 +1,8 @@
 package io.millrace.bus;
 
 import io.millrace.model.TimeSource;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,7 @@ final class PeerOutage {
   private static final long CALM_NANOS = 1_000_000_000L;
   private static final long START_NANOS = 10_000_000_000L;
   private static final long NANOS_PER_MS = 1_000_000;
+  private static final int MAX_CAUSES = 10;
 
   private final String key;
   private final TimeSource time;
@@ -47,8 +50,21 @@ final class PeerOutage {
     if (!isLogged && (wasReached || now - sinceNanos >= START_NANOS)) {
       isLogged = true;
       LOG.warn(
-          "cannot reach node (logged once per outage): nodeId={} cause={}", key, cause.toString());
+          "cannot reach node (logged once per outage): nodeId={} cause={}", key, described(cause));
     }
+  }
+
+  /** The failure with its first cause, since Vert.x words all failed handshakes alike. */
+  private static String described(Throwable failure) {
+    String text = failure.toString();
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .map(Throwable::getMessage)
+        .filter(Objects::nonNull)
+        .reduce((outer, inner) -> inner)
+        .filter(first -> !text.contains(first))
+        .map(first -> text + " (" + first + ")")
+        .orElse(text);
   }
 
   /** Called when a message was written to a connection. */

@@ -10,16 +10,20 @@ import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /**
  * The certificates that a node uses, and the problems of their dates.
@@ -43,6 +47,7 @@ public final class NodeCertificates {
 
   private final TimeSource time;
   private final Map<String, List<Certificate>> byListener = new ConcurrentHashMap<>();
+  private final Map<String, String> unusable = new ConcurrentHashMap<>();
 
   /**
    * A certificate in use.
@@ -77,12 +82,22 @@ public final class NodeCertificates {
     byListener.put(listener, List.copyOf(certificates));
   }
 
+  /** Sets the reason why a listener, or the bus, cannot use its files; empty if it can. */
+  public void onUnusable(String listener, String reason) {
+    if (reason.isEmpty()) {
+      unusable.remove(listener);
+    } else {
+      unusable.put(listener, reason);
+    }
+  }
+
   /**
    * The problems of this node's certificates, and the nodes that certificates keep out.
    *
-   * @param wasRejected whether this node last rejected another one's certificate for its dates
+   * @param rejection the reason for which this node last rejected another one's certificate
    */
-  public List<Problem> problems(NodeId self, ClusterImage image, Predicate<NodeId> wasRejected) {
+  public List<Problem> problems(
+      NodeId self, ClusterImage image, Function<NodeId, Optional<CertificateException>> rejection) {
     long nowMs = time.wallClockMs();
     List<Certificate> needed = needed(nowMs);
     List<Certificate> invalid = needed.stream().filter(each -> !each.isValid(nowMs)).toList();
@@ -95,11 +110,18 @@ public final class NodeCertificates {
     if (!ending.isEmpty()) {
       problems.add(own(Kind.CERTIFICATE_EXPIRING, self, ending, nowMs));
     }
+    if (!unusable.isEmpty()) {
+      problems.add(unusable(self));
+    }
     boolean isBusClosed = invalid.stream().anyMatch(each -> each.setting().equals(OF_BUS));
     for (BrokerImage other : image.brokers()) {
       if (other.fenced() && !other.draining() && !other.id().equals(self)) {
-        if (wasRejected.test(other.id())) {
+        CertificateException verdict = rejection.apply(other.id()).orElse(null);
+        if (verdict instanceof CertificateExpiredException
+            || verdict instanceof CertificateNotYetValidException) {
           problems.add(keptOut(other.id(), other.id()));
+        } else if (verdict != null) {
+          problems.add(untrusted(other.id(), self, verdict));
         } else if (isBusClosed) {
           problems.add(keptOut(other.id(), self));
         }
@@ -183,6 +205,42 @@ public final class NodeCertificates {
                         Refusals.printable(each.subject()) + " " + each.state(nowMs)))
             .toList(),
         todo,
+        "",
+        List.of(Resource.CLUSTER));
+  }
+
+  private Problem unusable(NodeId self) {
+    return new Problem(
+        Kind.CERTIFICATE_UNUSABLE,
+        List.of("node " + self),
+        Problem.SINCE_SEEN,
+        "Node %s cannot use its changed TLS files.".formatted(self),
+        "It keeps its former certificates, and its next start would fail.",
+        unusable.values().stream()
+            .distinct()
+            .sorted()
+            .map(reason -> new Evidence("error", Refusals.printable(reason)))
+            .toList(),
+        "Copy each certificate together with its key, and let the node's user read both. No restart"
+            + " is needed.",
+        "",
+        List.of(Resource.CLUSTER));
+  }
+
+  private static Problem untrusted(NodeId node, NodeId self, CertificateException verdict) {
+    String trusted = ClusterSettings.CLUSTER_TLS_CA.name();
+    return new Problem(
+        Kind.CANNOT_JOIN,
+        List.of("node " + node),
+        Problem.SINCE_SEEN,
+        "Node %s cannot join the cluster.".formatted(node),
+        "Node %s does not trust the certificate in %s of node %s, so TLS between the nodes fails."
+            .formatted(self, OF_BUS, node),
+        List.of(new Evidence("error", Refusals.printable(String.valueOf(verdict.getMessage())))),
+        ("Give node %s a certificate from a CA in %s of the other nodes. Generated folders must all"
+                + " come from one setup directory. While you rotate the CAs, that file needs both on"
+                + " every node. A waiting node then joins without a restart.")
+            .formatted(node, trusted),
         "",
         List.of(Resource.CLUSTER));
   }

@@ -108,6 +108,7 @@ public record Problem(
     LINK_INCOMPLETE("a link is not copying everything", "links are not copying everything"),
     MIRROR_BEHIND("a mirror is lagging", "mirrors are lagging"),
     MIRROR_MISSED_RECORDS("a mirror missed records", "mirrors missed records"),
+    CERTIFICATE_UNUSABLE("a node cannot use its TLS files", "nodes cannot use their TLS files"),
     CERTIFICATE_EXPIRING("a node's certificate expires soon", "nodes' certificates expire soon"),
     CLOCK_AHEAD("a node's clock is ahead or unconfirmed", "nodes' clocks are ahead or unconfirmed"),
     RETENTION_DIFFERS(

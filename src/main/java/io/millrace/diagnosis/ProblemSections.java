@@ -93,6 +93,7 @@ public final class ProblemSections {
               "operate/tls.html#renewing-certificates",
               Kind.CERTIFICATE_INVALID,
               Kind.CANNOT_JOIN,
+              Kind.CERTIFICATE_UNUSABLE,
               Kind.CERTIFICATE_EXPIRING),
           at("operate/troubleshooting.html#clients-cannot-connect", Kind.CLIENT_REFUSED),
           at(

@@ -166,11 +166,15 @@ public final class Refusals {
         mistake + "; " + explanation);
   }
 
-  /** A TLS handshake on the port of this listener has failed. The listener logs that itself. */
-  public void onHandshake(String address, String listener, String reason) {
+  /**
+   * A TLS handshake has failed. The listener logs that itself.
+   *
+   * @param port such as "http port of node 2"
+   */
+  public void onHandshake(String address, String port, String reason) {
     add(
         new Refusal(Kind.CLIENT_REFUSED, "", address, HANDSHAKE, Resource.CLUSTER),
-        shortened("on the %s port: %s".formatted(listener, printable(reason))));
+        shortened("on the %s: %s".formatted(port, printable(reason))));
   }
 
   /** A producer got no new transactional id for a limit, which the reason names. */

@@ -43,6 +43,7 @@ public final class CertificateReload<T> {
   private final Supplier<T> files;
   private final Function<T, Future<?>> use;
   private final Consumer<T> onUse;
+  private final NodeCertificates ofNode;
   private T current;
   private String problem = "";
 
@@ -53,9 +54,15 @@ public final class CertificateReload<T> {
    * @param files reads them; throws StreamException if they cannot be used
    * @param use has new connections get what was read
    * @param onUse is told what they get, at first and after each change
+   * @param ofNode is told of files that stay unusable
    */
   public CertificateReload(
-      String listener, Supplier<T> files, Function<T, Future<?>> use, Consumer<T> onUse) {
+      String listener,
+      Supplier<T> files,
+      Function<T, Future<?>> use,
+      Consumer<T> onUse,
+      NodeCertificates ofNode) {
+    this.ofNode = ofNode;
     this.listener = listener;
     this.files = files;
     this.use = use;
@@ -90,7 +97,8 @@ public final class CertificateReload<T> {
           return options.getSslOptions();
         },
         read -> Future.all(addresses.stream().map(address -> address.updateTls(read)).toList()),
-        used -> meters.onUse(certificates(used)));
+        used -> meters.onUse(certificates(used)),
+        ofNode);
   }
 
   /** The certificates that {@link ListenerTls} has put into options, by their settings. */
@@ -134,8 +142,9 @@ public final class CertificateReload<T> {
       keep(String.valueOf(e.getMessage()));
       return;
     }
+    problem = "";
+    ofNode.onUnusable(listener, problem);
     if (read.equals(current)) {
-      problem = "";
       return;
     }
     current = read;
@@ -149,7 +158,10 @@ public final class CertificateReload<T> {
   }
 
   private void keep(String reason) {
-    if (!reason.equals(problem)) {
+    // The first check may have come between the copies of a certificate and of its key.
+    if (reason.equals(problem)) {
+      ofNode.onUnusable(listener, reason);
+    } else {
       LOG.warn("keeping the old certificates: listener={} cause={}", listener, reason);
       problem = reason;
     }

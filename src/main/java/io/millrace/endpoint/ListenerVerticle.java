@@ -2,6 +2,7 @@ package io.millrace.endpoint;
 
 import io.millrace.diagnosis.Refusals;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -49,9 +50,11 @@ public abstract class ListenerVerticle extends VerticleBase {
     ListenerTls.apply(settings, listener.tlsEnable(), options);
     if (options.isSsl()) {
       Refusals refusals = services.logins().journal().refusals();
+      int nodeId = settings.get(ServerSettings.NODE_ID);
+      String port = listener.title() + " port" + (nodeId < 0 ? "" : " of node " + nodeId);
       new HandshakeTurns(
               services.limits().memory(),
-              (address, reason) -> refusals.onHandshake(address, listener.title(), reason))
+              (address, reason) -> refusals.onHandshake(address, port, reason))
           .applyTo(options);
     }
     return options;

@@ -8,7 +8,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.millrace.log.ManualTime;
 import java.net.ConnectException;
+import java.security.cert.CertificateException;
 import java.util.List;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,19 @@ class PeerOutageTest {
 
   private void fail() {
     outage.onFailed(new ConnectException("refused"));
+  }
+
+  @Test
+  void shouldNameTheReasonOfAFailedHandshake() {
+    // given
+    outage.onWritten();
+
+    // when
+    outage.onFailed(
+        new SSLException("Failed to create SSL connection", new CertificateException("no path")));
+
+    // then
+    assertThat(said()).singleElement().asString().endsWith("SSL connection (no path)");
   }
 
   @Test

@@ -316,6 +316,7 @@ class BusGuardIT {
     // then
     assertThat(one.hint(PeerHint.Kind.CONNECTION_CLOSED).key()).isIn("2", "d-dir-2");
     assertThat(untrusted.isSilent()).isTrue();
+    assertThat(one.node().rejectedCertificateOf("2")).isPresent();
   }
 
   private static Socket tls(BusNode node, String certificate) throws Exception {

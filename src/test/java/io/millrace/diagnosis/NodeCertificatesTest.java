@@ -6,7 +6,10 @@ import io.millrace.diagnosis.NodeCertificates.Certificate;
 import io.millrace.log.ManualTime;
 import io.millrace.model.NodeId;
 import io.millrace.testing.TestImage;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +32,12 @@ class NodeCertificatesTest {
   }
 
   private List<Problem> problems(boolean isOtherDown, boolean wasRejected) {
+    return problems(
+        isOtherDown,
+        wasRejected ? Optional.of(new CertificateExpiredException()) : Optional.empty());
+  }
+
+  private List<Problem> problems(boolean isOtherDown, Optional<CertificateException> verdict) {
     return certificates.problems(
         SELF,
         TestImage.of(
@@ -37,7 +46,7 @@ class NodeCertificatesTest {
             List.of(
                 TestImage.broker(SELF, 1, false), TestImage.broker(new NodeId(2), 1, isOtherDown)),
             List.of()),
-        node -> wasRejected);
+        node -> verdict);
   }
 
   @ParameterizedTest
@@ -91,6 +100,15 @@ class NodeCertificatesTest {
 
     // when // then
     assertThat(problems(false, false)).isEmpty();
+  }
+
+  @Test
+  void shouldNameACertificateOfAnotherAuthority() {
+    assertThat(problems(true, Optional.of(new CertificateException("no path"))))
+        .extracting(Problem::cause)
+        .singleElement()
+        .asString()
+        .contains("Node 1 does not trust the certificate", "of node 2");
   }
 
   @Test

@@ -136,7 +136,7 @@ class HttpTlsIT {
   void shouldReportAClientThatDoesNotTrustTheCertificate() throws Exception {
     // given
     Tools.require("curl");
-    try (HttpFixture server = server()) {
+    try (HttpFixture server = server("node.id", "2")) {
       Refusals refusals = server.listener.logins().journal().refusals();
       new RawHttp(server.port()).close(); // A probe of the port.
 
@@ -155,7 +155,7 @@ class HttpTlsIT {
               problem -> {
                 assertThat(problem.text()).isEqualTo("Client 127.0.0.1 fails the TLS handshake.");
                 assertThat(problem.cause())
-                    .startsWith("On the http port")
+                    .startsWith("On the http port of node 2: ")
                     .containsAnyOf("rejects this node's certificate", "unknown_ca");
                 assertThat(problem.evidence()).contains(new Evidence("requests", "1"));
               });
