@@ -224,6 +224,11 @@ public final class FrameSocket {
     return String.valueOf(channel.channel().remoteAddress());
   }
 
+  /** See {@link TcpKeepAlive#unansweredMs}. */
+  public long unansweredMs() {
+    return TcpKeepAlive.unansweredMs(channel.channel());
+  }
+
   /** Sets whether the node has memory for the next frame. */
   void setMemoryGranted(boolean granted) {
     memoryGranted = granted;

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The timeouts that detect a dead client. A client that does not read cannot answer pings and must
- * not be disconnected for that; the kernel's keep-alive detects a dead machine. So the short
+ * not be disconnected for that; only the kernel can tell it from a dead machine. So the short
  * timeout applies only to clients that promised a heartbeat, the long one to all.
  *
  * <p>Threading: its session's.
@@ -29,6 +29,11 @@ public final class Liveness {
 
   /** With the default interval, this stays well below the idle timeouts of common proxies. */
   private static final int MAX_IDLE_INTERVALS = 10;
+
+  /**
+   * The outage after which a member's partitions or jobs go to others; TCP retransmits six times.
+   */
+  private static final long LOST_MS = 20_000;
 
   private final SessionLimits limits;
   private final long startedNanos;
@@ -64,6 +69,14 @@ public final class Liveness {
 
   boolean isPresent() {
     return presenceTimeoutNanos > 0;
+  }
+
+  /**
+   * Whether the client's machine is gone, and unacknowledged bytes keep the kernel from probing.
+   */
+  boolean isLost(long nowNanos, SessionTransport transport) {
+    return TimeUnit.NANOSECONDS.toMillis(nowNanos - heardNanos) > LOST_MS
+        && transport.unansweredMs() > LOST_MS;
   }
 
   void heard(long nowNanos) {

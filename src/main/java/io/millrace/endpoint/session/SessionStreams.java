@@ -194,7 +194,7 @@ public final class SessionStreams {
     }
   }
 
-  private boolean hasMember() {
+  boolean hasMember() {
     return open.values().stream().anyMatch(OpenStream::isMember);
   }
 

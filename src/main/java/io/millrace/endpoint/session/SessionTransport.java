@@ -97,6 +97,11 @@ public interface SessionTransport {
    */
   default void setProbedOften(boolean isOften) {}
 
+  /** How long the client's machine has acknowledged none of the bytes sent to it; 0 if unknown. */
+  default long unansweredMs() {
+    return 0;
+  }
+
   /** The client has logged in, or need not. */
   default void setKnown() {}
 

@@ -501,6 +501,10 @@ public final class StreamSession implements FrameHandler {
     routing.sweep();
     streams.sweep();
     status.sweep(nowNanos);
+    if (liveness.isLost(nowNanos, transport) && streams.hasMember()) {
+      endSilent(CloseCode.SILENT_PEER, ErrorCode.IDLE_TIMEOUT);
+      return;
+    }
     switch (liveness.check(
         nowNanos, backpressure.isServerBusy(), backpressure.isUnread(), loop.openSessions())) {
       case FINE -> {}

@@ -81,6 +81,11 @@ final class TcpTransport implements SessionTransport {
   }
 
   @Override
+  public long unansweredMs() {
+    return socket.unansweredMs();
+  }
+
+  @Override
   public void ping() {
     socket.write(newFrame(pingMessage.length).writeBytes(pingMessage));
   }

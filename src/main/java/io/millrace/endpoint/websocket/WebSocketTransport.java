@@ -342,6 +342,11 @@ final class WebSocketTransport implements SessionTransport {
   }
 
   @Override
+  public long unansweredMs() {
+    return TcpKeepAlive.unansweredMs(channel.channel());
+  }
+
+  @Override
   public void ping() {
     if (window == null) {
       writePing(ByteBuffer.allocate(0));

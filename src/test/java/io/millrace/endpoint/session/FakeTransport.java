@@ -35,6 +35,7 @@ public final class FakeTransport implements SessionTransport {
   boolean overfull;
   public boolean reading = true;
   public boolean isProbedOften = true;
+  public long unansweredMs;
 
   public long maxInFlightBytes = Long.MAX_VALUE;
   int pings;
@@ -45,6 +46,11 @@ public final class FakeTransport implements SessionTransport {
 
   FakeTransport(WireFormat format) {
     this.format = format;
+  }
+
+  @Override
+  public long unansweredMs() {
+    return unansweredMs;
   }
 
   @Override

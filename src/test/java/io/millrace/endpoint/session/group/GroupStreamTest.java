@@ -97,6 +97,35 @@ final class GroupStreamTest {
   }
 
   @Test
+  void shouldDisconnectASilentMemberOnlyIfItsMachineAcknowledgesNothing() {
+    // given
+    fixture.send(member(1).build());
+    fixture.transport.unansweredMs = 19_000;
+    fixture.pass(30_000);
+    assertThat(fixture.transport.closedWith).isNull();
+
+    // when
+    fixture.transport.unansweredMs = 21_000;
+    fixture.pass(1_000);
+
+    // then
+    assertThat(fixture.transport.closedWith).isEqualTo(CloseCode.SILENT_PEER);
+  }
+
+  @Test
+  void shouldKeepAPageWithoutAGroupThroughAnOutage() {
+    // given
+    fixture.send(SessionFixture.subscribe(2, "t", "earliest"));
+
+    // when
+    fixture.transport.unansweredMs = 30_000;
+    fixture.pass(30_000);
+
+    // then
+    assertThat(fixture.transport.closedWith).isNull();
+  }
+
+  @Test
   void shouldBeProbedOftenOnlyWhileItIsAMember() {
     // given
     fixture.send(SessionFixture.subscribe(2, "t", "earliest"));
