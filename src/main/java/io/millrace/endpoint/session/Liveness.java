@@ -43,6 +43,7 @@ public final class Liveness {
   private boolean hello;
   private boolean heartbeat;
   private boolean hasGotRecords;
+  private boolean isLost;
   private long intervals;
   private int spared;
   private long presenceTimeoutNanos;
@@ -71,12 +72,11 @@ public final class Liveness {
     return presenceTimeoutNanos > 0;
   }
 
-  /**
-   * Whether the client's machine is gone, and unacknowledged bytes keep the kernel from probing.
-   */
-  boolean isLost(long nowNanos, SessionTransport transport) {
-    return TimeUnit.NANOSECONDS.toMillis(nowNanos - heardNanos) > LOST_MS
-        && transport.unansweredMs() > LOST_MS;
+  /** Notes whether the client's machine is gone, while unacknowledged bytes prevent keep-alive. */
+  void checkMachine(long nowNanos, SessionTransport transport) {
+    isLost =
+        TimeUnit.NANOSECONDS.toMillis(nowNanos - heardNanos) > LOST_MS
+            && transport.unansweredMs() > LOST_MS;
   }
 
   void heard(long nowNanos) {
@@ -118,6 +118,9 @@ public final class Liveness {
     if (!hello) {
       boolean late = nowNanos - startedNanos > limits.handshakeTimeoutNanos();
       return late ? Action.NO_HELLO : Action.FINE;
+    }
+    if (isLost) {
+      return Action.DEAD;
     }
     if (busy) {
       heardNanos = nowNanos;

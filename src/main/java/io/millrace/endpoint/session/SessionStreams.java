@@ -183,18 +183,20 @@ public final class SessionStreams {
   }
 
   /** A count visits a dozen objects, which is too much for each of thousands of steady pages. */
-  void sweep() {
+  void sweep(long nowNanos) {
     if (isCountStale || isCountedAlways) {
       isCountStale = false;
       recount();
     }
-    if (isProbedOften && !session.liveness.isPresent() && !hasMember()) {
+    if (isProbedOften && hasMember()) {
+      session.liveness.checkMachine(nowNanos, session.transport());
+    } else if (isProbedOften && !session.liveness.isPresent()) {
       isProbedOften = false;
       session.transport().setProbedOften(false);
     }
   }
 
-  boolean hasMember() {
+  private boolean hasMember() {
     return open.values().stream().anyMatch(OpenStream::isMember);
   }
 

@@ -499,12 +499,8 @@ public final class StreamSession implements FrameHandler {
       return;
     }
     routing.sweep();
-    streams.sweep();
+    streams.sweep(nowNanos);
     status.sweep(nowNanos);
-    if (liveness.isLost(nowNanos, transport) && streams.hasMember()) {
-      endSilent(CloseCode.SILENT_PEER, ErrorCode.IDLE_TIMEOUT);
-      return;
-    }
     switch (liveness.check(
         nowNanos, backpressure.isServerBusy(), backpressure.isUnread(), loop.openSessions())) {
       case FINE -> {}
