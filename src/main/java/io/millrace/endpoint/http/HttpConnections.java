@@ -27,6 +27,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,10 @@ final class HttpConnections implements AutoCloseable {
   private final boolean loginRequired;
   private final Refusals diagnosis;
   private final Map<Channel, Entry> entries = new HashMap<>();
+
+  /** The entries that have deadlines here, which those of WebSockets have not. */
+  private final Map<Channel, Entry> swept = new LinkedHashMap<>();
+
   private final RefusedConnections refusals = new RefusedConnections();
   private final Metrics.Counter refused;
   private final Metrics.Counter timedOut;
@@ -136,9 +141,10 @@ final class HttpConnections implements AutoCloseable {
     }
     Channel channel = channel(connection);
     OutboundLimit unused = OutboundLimit.of(channel, memory, outstandingBytes);
-    entries.put(
-        channel,
-        new Entry(connection, slot, isProxied, time.monotonicNanos() + handshakeTimeoutNanos));
+    Entry entry =
+        new Entry(connection, slot, isProxied, time.monotonicNanos() + handshakeTimeoutNanos);
+    entries.put(channel, entry);
+    swept.put(channel, entry);
     open = entries.size();
     // The channel's future, because an upgrade to WebSocket disables the connection's own close
     // handler.
@@ -179,6 +185,7 @@ final class HttpConnections implements AutoCloseable {
 
   private void remove(Channel channel) {
     Entry entry = entries.remove(channel);
+    swept.remove(channel);
     if (entry != null) {
       entry.slot.close();
       open = entries.size();
@@ -286,7 +293,7 @@ final class HttpConnections implements AutoCloseable {
     refusals.sweep(now);
     List<HttpConnection> late = new ArrayList<>();
     List<HttpConnection> anonymous = new ArrayList<>();
-    entries.forEach(
+    swept.forEach(
         (channel, entry) -> {
           HttpConnection connection = entry.connection;
           if (connection == null || entry.isQueued) {
@@ -307,6 +314,7 @@ final class HttpConnections implements AutoCloseable {
             anonymous.add(connection);
           }
         });
+    swept.values().removeIf(entry -> entry.connection == null);
     timedOut.add(late.size());
     late.forEach(HttpConnection::close);
     anonymous.forEach(HttpConnection::close);
@@ -330,6 +338,7 @@ final class HttpConnections implements AutoCloseable {
     gauge.close();
     entries.values().forEach(entry -> entry.slot.close());
     entries.clear();
+    swept.clear();
     open = 0;
   }
 }

@@ -35,6 +35,9 @@ public final class Liveness {
    */
   private static final long LOST_MS = 20_000;
 
+  /** The intervals without a ping that one check can count in advance. */
+  private static final int MAX_SKIPPED = 2;
+
   private final SessionLimits limits;
   private final long startedNanos;
   private long heardNanos;
@@ -46,6 +49,7 @@ public final class Liveness {
   private boolean isLost;
   private long intervals;
   private int spared;
+  private int skippable;
   private long presenceTimeoutNanos;
 
   /**
@@ -77,6 +81,16 @@ public final class Liveness {
     isLost =
         TimeUnit.NANOSECONDS.toMillis(nowNanos - heardNanos) > LOST_MS
             && transport.unansweredMs() > LOST_MS;
+  }
+
+  /** Counts the next intervals in which no ping is due; returns how long it needs no check. */
+  long skipSparedIntervals() {
+    int count = skippable;
+    skippable = 0;
+    intervals += count;
+    spared += count;
+    pingedNanos += count * limits.pingIntervalNanos();
+    return count == 0 ? 0 : (count + 1) * limits.pingIntervalNanos();
   }
 
   void heard(long nowNanos) {
@@ -115,6 +129,7 @@ public final class Liveness {
    * @param sessions the number of sessions on this loop
    */
   Action check(long nowNanos, boolean busy, boolean unread, int sessions) {
+    skippable = 0;
     if (!hello) {
       boolean late = nowNanos - startedNanos > limits.handshakeTimeoutNanos();
       return late ? Action.NO_HELLO : Action.FINE;
@@ -166,6 +181,10 @@ public final class Liveness {
     // count.
     boolean isSpared = !heartbeat && !isPresent && ++intervals % every != 0 && spared < longest;
     spared = isSpared ? spared + 1 : 0;
+    if (isSpared && !hasGotRecords) {
+      long untilPing = Math.min(every - 1 - intervals % every, longest - spared);
+      skippable = (int) Math.min(MAX_SKIPPED, untilPing);
+    }
     hasGotRecords = false;
     return isSpared ? Action.FINE : Action.PING;
   }

@@ -53,6 +53,8 @@ public final class Rounds<T> {
   private static final class Place<T> {
     private final T member;
     private long visitedNanos;
+    private boolean rests;
+    private long restsUntilNanos;
     private Place<T> previous = this;
     private Place<T> next = this;
 
@@ -101,6 +103,15 @@ public final class Rounds<T> {
     }
   }
 
+  /** Passes over a member for so long from this tick on; 0 ends its rest. */
+  void rest(T member, long nanos) {
+    Place<T> place = places.get(member);
+    if (place != null) {
+      place.rests = nanos > 0;
+      place.restsUntilNanos = tickNanos + nanos;
+    }
+  }
+
   public void tick() {
     long delivered = loop.scheduler().deliveries();
     slicedTicks = delivered != deliveries ? TICKS_UNTIL_QUIET : Math.max(0, slicedTicks - 1);
@@ -125,6 +136,15 @@ public final class Rounds<T> {
 
   private boolean visitNext() {
     Place<T> place = oldest;
+    while (left > deferred
+        && place != null
+        && place.rests
+        && place.restsUntilNanos - tickNanos > 0) {
+      left--;
+      place.visitedNanos = tickNanos;
+      place = place.next;
+      oldest = place;
+    }
     if (left == 0 || place == null || tickNanos - place.visitedNanos < periodNanos) {
       left = 0;
       isScheduled = false;

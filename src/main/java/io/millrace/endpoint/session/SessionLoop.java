@@ -56,6 +56,7 @@ public final class SessionLoop implements AutoCloseable {
   public static final int TICK_MS = 100;
   private static final long POSTPONE_MS = 5;
   private static final long MAX_SWEEP_MS = 1_000;
+  private static final long MAX_REST_MS = 6_000;
 
   /** A larger scratch buffer is not kept. */
   private static final int KEPT_SCRATCH_BYTES = 1 << 20;
@@ -112,12 +113,7 @@ public final class SessionLoop implements AutoCloseable {
     long spareMs =
         TimeUnit.NANOSECONDS.toMillis(limits.pingTimeoutNanos() - limits.pingIntervalNanos());
     this.sweeps =
-        new Rounds<>(
-            this,
-            Priority.LIVE,
-            0,
-            Math.min(MAX_SWEEP_MS, spareMs / 3),
-            session -> session.sweep(nowNanos()));
+        new Rounds<>(this, Priority.LIVE, 0, Math.min(MAX_SWEEP_MS, spareMs / 3), this::sweep);
     this.access =
         new AccessControl(
             services.settings(),
@@ -189,6 +185,27 @@ public final class SessionLoop implements AutoCloseable {
       sendAway();
     }
     sweeps.tick();
+  }
+
+  /** Visits a session. In a crowd, a quiet reader by URL then rests until a ping may be due. */
+  private void sweep(StreamSession session) {
+    session.sweep(nowNanos());
+    UrlOptions url = session.urlOptions();
+    if (url != null
+        && url.heartbeatMs() == 0
+        && session.streams().isSteady()
+        && !isolation.isIsolated()
+        && !session.identity().isExpired(time().wallClockMs() + 2 * MAX_REST_MS)) {
+      long nanos = session.liveness.skipSparedIntervals();
+      if (nanos > 0) {
+        sweeps.rest(session, Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(MAX_REST_MS)));
+      }
+    }
+  }
+
+  /** Has the next sweep visit a session. */
+  void endRest(StreamSession session) {
+    sweeps.rest(session, 0);
   }
 
   private void sendAway() {

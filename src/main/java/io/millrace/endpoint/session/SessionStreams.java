@@ -174,6 +174,9 @@ public final class SessionStreams {
 
   /** Notes that the heap of a stream has changed. */
   public void countAtNextSweep() {
+    if (!isCountStale) {
+      session.loop().endRest(session);
+    }
     isCountStale = true;
   }
 
@@ -194,6 +197,11 @@ public final class SessionStreams {
       isProbedOften = false;
       session.transport().setProbedOften(false);
     }
+  }
+
+  /** Whether a sweep has nothing to do for its streams. */
+  boolean isSteady() {
+    return !isCountStale && !isCountedAlways && !isProbedOften;
   }
 
   private boolean hasMember() {

@@ -39,4 +39,30 @@ final class LivenessTest {
     // then
     assertThat(pings).isEqualTo(expectedPings);
   }
+
+  @ParameterizedTest
+  @CsvSource({"1, 100, 100", "1500, 25, 50", "15000, 10, 40"})
+  void shouldPingAsOftenWithFewerChecksIfItSkipsSparedIntervals(
+      int sessions, int expectedPings, int expectedChecks) {
+    // given
+    SessionLimits limits = SessionLimits.of(BrokerSettings.of(Map.of()));
+    Liveness liveness = new Liveness(limits, 0, 0);
+    liveness.onHello(false);
+    long intervalNanos = limits.pingIntervalNanos();
+
+    // when
+    int pings = 0;
+    int checks = 0;
+    for (long nowNanos = intervalNanos + 1; nowNanos < 101 * intervalNanos; checks++) {
+      if (liveness.check(nowNanos, false, false, sessions) == Liveness.Action.PING) {
+        liveness.heard(nowNanos);
+        pings++;
+      }
+      nowNanos += Math.max(intervalNanos, liveness.skipSparedIntervals()) + 1;
+    }
+
+    // then
+    assertThat(pings).isEqualTo(expectedPings);
+    assertThat(checks).isEqualTo(expectedChecks);
+  }
 }

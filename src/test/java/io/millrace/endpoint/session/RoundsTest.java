@@ -6,6 +6,7 @@ import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.protocol.stream.WireFormat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,25 @@ final class RoundsTest {
 
     // then
     assertThat(visited).containsExactly(1, 3, 5, 1, 3, 5);
+  }
+
+  @Test
+  void shouldPassOverAMemberUntilItsRestEnds() {
+    // given
+    IntStream.range(0, 3).forEach(rounds::add);
+    rounds.tick();
+    rounds.rest(0, TimeUnit.SECONDS.toNanos(2));
+    rounds.rest(1, TimeUnit.SECONDS.toNanos(9));
+
+    // when
+    rounds.tick();
+    fixture.pass(2_000);
+    rounds.tick();
+    rounds.rest(1, 0);
+    rounds.tick();
+
+    // then
+    assertThat(visited).containsExactly(0, 1, 2, 2, 0, 2, 0, 1, 2);
   }
 
   @Test
