@@ -99,6 +99,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
 
   final FakeRestores restores = new FakeRestores();
   long leaseLapsedMs;
+  long wallClockMs = 1_000_000;
   final List<NodeId> silentNodes = new ArrayList<>();
 
   /** What the nodes of the cluster report on themselves. */
@@ -373,7 +374,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
 
   @Override
   public long wallClockMs() {
-    return 1_000_000;
+    return wallClockMs;
   }
 
   @Override

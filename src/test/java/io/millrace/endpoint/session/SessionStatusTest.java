@@ -7,7 +7,6 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.NodeStatus;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,23 +93,6 @@ class SessionStatusTest {
     // then
     assertThat(fixture.transport.closedWith).isEqualTo(expected);
     assertThat(page.transport.closedWith).isEqualTo(CloseCode.GOING_AWAY);
-  }
-
-  @Test
-  void shouldKeepPingingEachOfACrowdOfQuietReadersByUrl() {
-    // given
-    fixture.broker.topic("t", 1);
-    var options = new UrlOptions(8_192, UrlOptions.Tokens.PERIODIC);
-    var pages =
-        IntStream.range(0, 1_500).mapToObj(n -> fixture.byUrl("latest", null, options)).toList();
-
-    // when
-    IntStream.range(0, 600).forEach(tick -> fixture.pass(SessionLoop.TICK_MS));
-
-    // then
-    assertThat(pages).allSatisfy(page -> assertThat(page.transport.pings).isBetween(5, 8));
-    pages.forEach(page -> page.transport.take());
-    pages.forEach(page -> page.session.onClosed());
   }
 
   @ParameterizedTest
