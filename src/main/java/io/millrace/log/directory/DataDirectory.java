@@ -99,11 +99,8 @@ public final class DataDirectory implements Closeable {
         state.filter(CheckpointFile.State::isInUse).isPresent() || replay.showsCrash();
     this.hadMarker = marked.isPresent();
     this.previousStop = marked.orElseGet(() -> withoutMarker(wasInUse));
-    // A marker without content counts as this release's: a false alarm is better than a missed
-    // loss.
     this.areLogStartsExact =
-        marked.isEmpty()
-            || (state.isPresent() && RunningMarker.promisesStarts(disk, path).orElse(true));
+        marked.isEmpty() || (state.isPresent() && !RunningMarker.isOfEarlierRelease(disk, path));
     if (reserve.releaseIfDiskIsFull()) {
       LOGGER.warn(
           "the disk is full: starting with the space of {}", path.resolve(ReserveFile.NAME));

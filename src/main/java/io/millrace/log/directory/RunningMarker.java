@@ -39,11 +39,13 @@ final class RunningMarker {
     return Optional.of(sameBoot ? PreviousStop.PROCESS_KILLED : PreviousStop.MACHINE_LOST);
   }
 
-  /** Whether the marker ends with the empty line; empty if a power loss took its content. */
-  static Optional<Boolean> promisesStarts(Disk disk, Path directory) throws IOException {
+  /**
+   * Whether the marker is a boot id without the empty line. Whatever else a power loss has left
+   * counts as this release's: a false alarm is better than a missed loss.
+   */
+  static boolean isOfEarlierRelease(Disk disk, Path directory) throws IOException {
     byte[] bytes = AtomicFile.read(disk, directory.resolve(FILE), MAX_BYTES);
-    String found = new String(bytes, StandardCharsets.UTF_8);
-    return found.endsWith("\n") ? Optional.of(found.endsWith("\n\n")) : Optional.empty();
+    return new String(bytes, StandardCharsets.UTF_8).matches("[\\w-]+\n");
   }
 
   /**

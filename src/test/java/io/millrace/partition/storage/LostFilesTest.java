@@ -490,6 +490,21 @@ final class LostFilesTest {
     assertThat(refusal(ALONE)).hasMessageContaining(segment(0) + " is missing");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\n", "\0\0\0\0\0\0\0\n", "\1x\7 y\33z\n"})
+  void shouldNoticeALostFirstSegmentWhateverAPowerLossLeftInTheMarker(String content)
+      throws IOException {
+    // given
+    node.losePower();
+    node.write(RUNNING, content.getBytes(StandardCharsets.UTF_8));
+
+    // when
+    node.delete(segment(0));
+
+    // then
+    assertThat(refusal(ALONE)).hasMessageContaining(segment(0) + " is missing");
+  }
+
   @Test
   void shouldNotTakeALostMarkerForACleanStop() throws IOException {
     // given
