@@ -31,6 +31,7 @@ final class SimulatedController {
   record Registration(long brokerEpoch, long version) {}
 
   private static final class Broker {
+    private int life;
     private long epoch;
     private boolean fenced = true;
     private long registeredVersion;
@@ -75,8 +76,19 @@ final class SimulatedController {
     return image;
   }
 
-  Registration register(NodeId node, boolean unclean) {
+  /** As in RegistrationRules, a duplicate gets the same answer, and an earlier life is refused. */
+  Optional<Registration> register(NodeId node, int life, boolean unclean) {
     Broker broker = brokers.computeIfAbsent(node, n -> new Broker());
+    if (life > broker.life) {
+      broker.life = life;
+      begin(node, broker, unclean);
+    }
+    return life == broker.life
+        ? Optional.of(new Registration(broker.epoch, broker.registeredVersion))
+        : Optional.empty();
+  }
+
+  private void begin(NodeId node, Broker broker, boolean unclean) {
     broker.epoch = version + 1;
     broker.fenced = true;
     if (unclean) {
@@ -87,7 +99,6 @@ final class SimulatedController {
     withdraw(node);
     broker.registeredVersion = version;
     broker.heardNanos = time.monotonicNanos();
-    return new Registration(broker.epoch, version);
   }
 
   /** Ends what a node leads and, if others are left, that it is in sync; one commit. */
@@ -115,7 +126,7 @@ final class SimulatedController {
     }
   }
 
-  /** The version of the newest image; empty if the node has to register again. */
+  /** The newest image; empty for a heartbeat of an earlier life. */
   Optional<Image> heartbeat(NodeId node, long brokerEpoch, long seenVersion) {
     Broker broker = brokers.get(node);
     if (broker == null || broker.epoch != brokerEpoch) {

@@ -113,10 +113,10 @@ final class SimulatedReplica {
     world.toController(
         self,
         () -> {
-          SimulatedController.Registration done = world.controller().register(self, unclean);
-          world
-              .network()
-              .send(CONTROLLER, self.value(), () -> onMessage(asked, () -> registered(done)));
+          Optional<SimulatedController.Registration> done =
+              world.controller().register(self, asked, unclean);
+          Runnable answer = () -> onMessage(asked, () -> registered(done.orElseThrow()));
+          world.network().send(CONTROLLER, self.value(), answer);
         });
   }
 
@@ -208,20 +208,13 @@ final class SimulatedReplica {
               .send(
                   CONTROLLER,
                   self.value(),
-                  () -> onMessage(mine, () -> heard(sent, epoch, newest)));
+                  () -> onMessage(mine, () -> heard(sent, newest.orElseThrow())));
         });
   }
 
-  private void heard(long sentNanos, long asEpoch, Optional<SimulatedController.Image> newest) {
-    if (asEpoch != brokerEpoch) {
-      return;
-    }
-    if (newest.isEmpty()) {
-      brokerEpoch = -1; // A late copy of its registration has made another one of it.
-      return;
-    }
+  private void heard(long sentNanos, SimulatedController.Image newest) {
     leaseUntil = Math.max(leaseUntil, sentNanos + SimulatedController.SESSION_NANOS);
-    onImage(newest.get());
+    onImage(newest);
   }
 
   /** Roles of an earlier life count no more: its registration has ended them. */
