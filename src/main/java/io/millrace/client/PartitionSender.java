@@ -291,7 +291,7 @@ final class PartitionSender {
     if (batch.attempts() > 0) {
       sender.connection().metrics().retries.incrementAndGet();
     }
-    batch.onSent(sender.send(route, this, batch));
+    batch.onSent(sender.send(route, this, batch), inFlight.peek() != batch);
     sender.routes().onUsed(leader);
     if (settings.acks() == Acks.NONE) {
       onWritten(batch, RecordMetadata.UNKNOWN_OFFSET, -1);
@@ -323,8 +323,8 @@ final class PartitionSender {
       lastRefusal = failure;
     }
     boolean unknown = batch.isSent() && SendFailures.leavesOutcomeOpen(code);
-    if (settings.idempotent() && SendFailures.isSequenceError(code) && inFlight.peek() != batch) {
-      // A batch before it was refused: this one follows when that one is sent again.
+    if (settings.idempotent() && SendFailures.isSequenceError(code) && batch.wasSentBehind()) {
+      // A batch before it was missing. That one may be stored by now, since answers can overtake.
       batch.onRetry(failure, false);
     } else if (code == ErrorCode.SPLIT_IN_PROGRESS || code == ErrorCode.STALE_PARTITION_COUNT) {
       batch.onSplit(failure);

@@ -54,6 +54,7 @@ final class ProduceBatch {
   private int baseSequence = BatchHeader.NO_SEQUENCE;
   private int attempts;
   private boolean sent;
+  private boolean wasSentBehind;
   private boolean outcomeUnknown;
   private long requestId;
   private @Nullable StreamException lastFailure;
@@ -233,10 +234,16 @@ final class ProduceBatch {
     return memory;
   }
 
-  void onSent(long ofRequest) {
+  void onSent(long ofRequest, boolean isBehind) {
     attempts++;
     sent = true;
+    wasSentBehind = isBehind;
     requestId = ofRequest;
+  }
+
+  /** Whether an earlier batch was still unacknowledged when this one was last sent. */
+  boolean wasSentBehind() {
+    return wasSentBehind;
   }
 
   /** An attempt failed and another is to come. */

@@ -52,6 +52,9 @@ final class ModelBroker implements Wire.Opener {
   private boolean down;
   private boolean refusesIds;
   private int ackDelayMs = -1;
+  private final List<Refusal> refusals = new ArrayList<>();
+
+  private record Refusal(ErrorCode code, int delayMs) {}
 
   /** Chances of each fault, 0 to 1, for each batch. */
   record Faults(double cut, double refuse, double unknown, double reject, double repeat) {
@@ -92,6 +95,11 @@ final class ModelBroker implements Wire.Opener {
     if (isDown) {
       List.copyOf(wires).forEach(ModelWire::cut);
     }
+  }
+
+  /** Refuses one more of the next batches, and answers after this time. */
+  void refuseBatch(ErrorCode code, int delayMs) {
+    refusals.add(new Refusal(code, delayMs));
   }
 
   void refuseIds(boolean refuses) {
@@ -240,6 +248,9 @@ final class ModelBroker implements Wire.Opener {
       int delayMs = ackDelayMs < 0 ? random.nextInt(8) : ackDelayMs;
       if (partition >= topics.get(topic).size()) {
         answer(id, failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), delayMs, acks);
+      } else if (!refusals.isEmpty()) {
+        Refusal refusal = refusals.remove(0);
+        answer(id, failure(refusal.code()), refusal.delayMs(), acks);
       } else if (happens(faults.cut())) {
         if (random.nextBoolean()) {
           appendQuietly(topic, partition, batch);

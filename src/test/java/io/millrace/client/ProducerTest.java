@@ -209,6 +209,25 @@ class ProducerTest {
   }
 
   @Test
+  void shouldRetryABatchWhoseRefusalArrivesAfterTheBatchBeforeItIsStored() {
+    // given
+    Producer producer = producer("batch.size", "100");
+    List<String> values = List.of("a".repeat(100), "b".repeat(100));
+    broker.refuseBatch(ErrorCode.NOT_LEADER_OR_FOLLOWER, 1);
+    broker.refuseBatch(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, 2_000);
+
+    // when
+    var sent =
+        values.stream()
+            .map(value -> producer.send(ProducerRecord.ofText(TOPIC, null, value).withPartition(0)))
+            .toList();
+
+    // then
+    assertThat(settled(Future.all(sent)).cause()).isNull();
+    assertThat(broker.log(TOPIC, 0).values()).isEqualTo(values);
+  }
+
+  @Test
   void shouldLingerForMoreRecordsAndThenSend() {
     // given
     Producer producer = producer("linger.ms", "50");
