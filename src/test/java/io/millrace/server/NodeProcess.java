@@ -31,6 +31,7 @@ import io.millrace.log.directory.TrashLimits;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.log.retention.RetentionClock;
+import io.millrace.log.scrub.ScrubCycle;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.metadata.LogMembers;
@@ -162,6 +163,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   private @Nullable SimulatedEndpoint endpoint;
   private MetadataClient metadata;
   private PartitionClient partitions;
+  private ScrubCycle scrubCycle;
   private boolean ready;
 
   NodeProcess(OperatorWorld world, OperatedNode node) {
@@ -512,6 +514,11 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         new BatchedTierCommits(this::image, metadata::execute, this::after));
   }
 
+  /** Begins a cycle now, for which a real node waits up to a day. */
+  void beginScrubCycle() {
+    scrubCycle.start(Optional.empty(), progress -> {}, node.monotonicNanos());
+  }
+
   private void startShards(ReplicationEnvironment replication) throws IOException {
     TierEnvironment tiers = openTier();
     PartitionLogs logs = new DirectoryLogs(stored, node.id(), LogLimits.of(settings), node);
@@ -520,7 +527,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         new NodeCompaction(settings, Metrics.NONE, world.random()::nextLong);
     NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
     NodeLimits ofNode = new NodeLimits(settings, admissions.size(), node);
-    ofNode.scrubCycle().start(Optional.empty(), progress -> {}, node.monotonicNanos());
+    scrubCycle = ofNode.scrubCycle();
+    beginScrubCycle();
     for (int shard = 0; shard < admissions.size(); shard++) {
       deploy(
               new LogVerticle(

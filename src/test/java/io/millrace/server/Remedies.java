@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.log.scrub.ScrubCycle;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.metadata.MemberId;
 import io.millrace.model.NodeId;
@@ -33,6 +34,9 @@ final class Remedies {
 
   /** The rounds that an operator waits before giving up records or a node's id. */
   private static final int WAIT_ROUNDS = 4;
+
+  /** The rounds that stand for the day after which the scrubbers read all logs again. */
+  private static final int DAY_ROUNDS = 15;
 
   private final OperatorWorld world;
   private final Operator operator;
@@ -240,6 +244,9 @@ final class Remedies {
     long endMs = world.elapsedMs() + HEALED_MS;
     Optional<String> flaw;
     do {
+      if (hasWaited(ScrubCycle.class, DAY_ROUNDS)) {
+        world.nodes().forEach(node -> node.serving().ifPresent(NodeProcess::beginScrubCycle));
+      }
       operator.cancelDrains();
       apply();
       world.pass(ROUND_MS);
