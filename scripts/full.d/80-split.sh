@@ -5,9 +5,9 @@
 #
 #   growth   One node and one partition become three and eight, and a leader is killed between the two steps of the last split.
 #   control  With "topic alter --partitions" in place of the split, the same check must find keys out of order.
-#   forced   Kafka's clients and those of the last release make the split need --force, and lose nothing in it.
+#   forced   Kafka's clients and those of the last release without splits make the split need --force, and lose nothing in it.
 #
-# Environment: BASE_PORT (25200); RELEASED_JAR, the last release's jar (built from its commit if this is not set); KEEP=yes keeps the files.
+# Environment: BASE_PORT (25200); KEEP=yes keeps the files.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 if [[ $# -ne 1 ]]; then
@@ -23,7 +23,7 @@ source scripts/lib/local-run.sh
 source scripts/lib/changes.sh
 source scripts/lib/released.sh
 
-readonly TOPIC=orders PROGRAMS=scripts/full.d/programs/split RUN=$NODES_DIR/run RELEASE=$LAST_RELEASE
+readonly TOPIC=orders PROGRAMS=scripts/full.d/programs/split RUN=$NODES_DIR/run RELEASE=abc47a7
 readonly CLIENT=$PWD/src/main/resources/io/millrace/javascript/millrace.js
 # The session is long enough to hold a split open with a frozen node. Leaders move early, so that no split is blamed for their pause.
 SETTINGS=(broker.session.timeout.ms=15000 auto.leader.rebalance.delay.ms=1000 group.initial.rebalance.delay.ms=0
@@ -195,6 +195,7 @@ control() {
 
 forced() {
   local told name
+  RELEASED_JAR= # The check may have named the jar of a later release.
   require_release "a split with the clients of $RELEASE"
   RELEASED_JAR=$(readlink -f "$RELEASED_JAR")
   (cd "$NODES_DIR" && jar xf "$RELEASED_JAR" io/millrace/javascript)
