@@ -155,6 +155,8 @@ class RestoreIT {
             "consumer",
             "enable.auto.commit",
             false,
+            "allow.auto.create.topics",
+            false,
             "fetch.max.wait.ms",
             20),
         new StringDeserializer(),
@@ -233,7 +235,7 @@ class RestoreIT {
       next.deleting("topic", "delete", "orders");
       next.done("topic", "create", "orders");
       try (KafkaConsumer<String, String> member = member(next)) {
-        member.subscribe(List.of("plain"));
+        member.subscribe(List.of("plain", "saved", "earlier"));
         Await.until(
             () -> {
               member.poll(Duration.ofMillis(20));

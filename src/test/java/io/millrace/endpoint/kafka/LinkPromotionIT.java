@@ -60,14 +60,16 @@ class LinkPromotionIT {
     eastBroker.close();
   }
 
-  private static KafkaConsumer<String, String> member(LinkSite site, String group, String topic) {
+  private static KafkaConsumer<String, String> member(
+      LinkSite site, String group, String... topics) {
     Properties all = new Properties();
     all.putAll(site.client());
     all.putAll(
         Map.of("group.id", group, "group.protocol", "consumer", "enable.auto.commit", "false"));
+    all.put("allow.auto.create.topics", "false");
     KafkaConsumer<String, String> member =
         new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
-    member.subscribe(List.of(topic));
+    member.subscribe(List.of(topics));
     until(
         group + " has a member",
         () -> {
@@ -85,7 +87,7 @@ class LinkPromotionIT {
     east.write("held", "a", "b");
     east.commit("both", "held", 2);
     west.create("other", 1, Map.of());
-    KafkaConsumer<String, String> member = member(west, "both", "other");
+    KafkaConsumer<String, String> member = member(west, "both", "other", "held");
     west.link("held", east, "--topics held");
 
     // when
