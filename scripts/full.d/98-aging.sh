@@ -24,6 +24,7 @@ case ${1:-} in
     scripts/class-archive.sh --if-needed
     rm -rf "$run"
     mkdir "$run"
+    chmod o-r target/test-classes/tls/*.key.pem # A node warns of a key that others can read.
     echo "aging: ${MINUTES:-90} minutes; journals and logs are in $run"
     "${java[@]}" -Dmillrace.aging.port="${BASE_PORT:-19000}" -Dmillrace.wait.seconds=150 io.millrace.aging.AgingRun \
       "$run" "${MINUTES:-90}" >"$run/clients.log" 2>&1 &
