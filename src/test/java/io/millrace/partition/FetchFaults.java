@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FetchFaults {
   private static final int LOST_PERCENT = 20;
+  private static final int MAX_FURTHER_STRIKES = 50;
 
   private record Shard(NodeId node, int number) {}
 
@@ -90,6 +91,10 @@ public final class FetchFaults {
     isQuiet = true;
     isStriking = true;
     time.run(2 * lagNanos);
+    // By chance, no strike may have hit so far.
+    for (int i = 0; i < MAX_FURTHER_STRIKES && (lostParts == 0 || heldUpFetches == 0); i++) {
+      time.run(lagNanos);
+    }
     isStriking = false;
     time.run(lagNanos / 2);
     dead = follower;
