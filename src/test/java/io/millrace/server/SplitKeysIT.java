@@ -11,6 +11,7 @@ import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
 import io.millrace.record.KeyHash;
 import io.millrace.testing.Await;
+import io.millrace.testing.FileSearch;
 import io.millrace.testing.Http;
 import io.millrace.testing.Seeds;
 import io.millrace.testing.TestNodes;
@@ -32,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -231,14 +231,8 @@ final class SplitKeysIT {
   }
 
   private static boolean isOnDisk(String text) throws IOException {
-    try (Stream<Path> files = Files.walk(nodes.data(1))) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".log")).toList()) {
-        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
-          return true;
-        }
-      }
-      return false;
-    }
+    return FileSearch.filesWith(nodes.data(1), text).stream()
+        .anyMatch(file -> file.toString().endsWith(".log"));
   }
 
   @ParameterizedTest
