@@ -20,7 +20,6 @@ fi
 BASE_PORT=${BASE_PORT:-25200}
 export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-2} MILLRACE_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${MILLRACE_JAVA_OPTS:-}"
 source scripts/lib/local-run.sh
-source scripts/lib/changes.sh
 source scripts/lib/released.sh
 
 readonly TOPIC=orders PROGRAMS=scripts/full.d/programs/split RUN=$NODES_DIR/run RELEASE=abc47a7
