@@ -58,6 +58,7 @@ public class InMemoryPartitions implements PartitionClient {
   private boolean claimsToWatch;
   private boolean isBroken;
   private boolean isUndecided;
+  private int deletionsAfterLookups;
   private @Nullable List<Runnable> held;
 
   /** Opens a partition. */
@@ -96,6 +97,11 @@ public class InMemoryPartitions implements PartitionClient {
   /** From now on all records are of a transaction that is open. */
   public synchronized void openTransaction() {
     isUndecided = true;
+  }
+
+  /** After each of the next lookups of an offset, its partition loses its oldest record. */
+  public synchronized void deleteAfterLookups(int lookups) {
+    deletionsAfterLookups = lookups;
   }
 
   /** Makes the records of one batch unreadable. */
@@ -322,6 +328,10 @@ public class InMemoryPartitions implements PartitionClient {
     synchronized (this) {
       for (OffsetsRequest.Entry entry : request.entries()) {
         results.add(offset(entry));
+        if (deletionsAfterLookups > 0) {
+          deletionsAfterLookups--;
+          deleteRecords(entry.partition(), starts.get(entry.partition()) + 1, 0);
+        }
       }
     }
     return Future.succeededFuture(new OffsetsReply(results));

@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 final class RecordReads {
+  private static final int MAX_STARTS = 5;
 
   private final PartitionClient partitions;
   private final MetadataClient metadata;
@@ -87,8 +88,7 @@ final class RecordReads {
   }
 
   private void respond(RoutingContext context, ClientAccess access, ReadQuery query) {
-    (query.offset() < 0 ? listed(query) : Future.succeededFuture(query.offset()))
-        .compose(offset -> read(query, offset, access, context.response()))
+    start(query, access, context.response(), 1)
         .map(
             json -> {
               // The client may have lost the right while the request waited for records.
@@ -98,6 +98,19 @@ final class RecordReads {
             })
         .onSuccess(json -> JsonReply.send(context, 200, json))
         .onFailure(context::fail);
+  }
+
+  /** Finds the offset and reads. It starts again if the earliest record was deleted meanwhile. */
+  private Future<Buffer> start(
+      ReadQuery query, ClientAccess access, HttpServerResponse response, int starts) {
+    boolean mayRepeat = query.offset() == OffsetsRequest.EARLIEST && starts < MAX_STARTS;
+    return (query.offset() < 0 ? listed(query) : Future.succeededFuture(query.offset()))
+        .compose(offset -> read(query, offset, access, response))
+        .recover(
+            cause ->
+                mayRepeat && StreamException.of(cause).code() == ErrorCode.OFFSET_OUT_OF_RANGE
+                    ? start(query, access, response, starts + 1)
+                    : Future.failedFuture(cause));
   }
 
   private Future<Long> listed(ReadQuery query) {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordRoutesIT {
   private static final String RECORDS = "/v1/topics/t/records";
@@ -66,6 +67,26 @@ class RecordRoutesIT {
     assertThat(answer.getString("nextOffset")).isEqualTo("1");
     assertThat(answer.getString("endOffset")).isEqualTo("1");
     HttpFixture.until(() -> server.partitions.slicesHeld() == 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "?offset=earliest&waitMs=1000", "?where=key!%3D'x'"})
+  void shouldReadFromTheEarliestRecordWhileRetentionDeletes(String query) {
+    // given
+    for (String key : List.of("a", "b", "c")) {
+      server.send("POST", RECORDS, "{\"partition\":0,\"key\":\"%s\"}".formatted(key));
+    }
+    server.partitions.deleteAfterLookups(2);
+
+    // when
+    HttpResponse<String> answer = server.get(RECORDS + query);
+
+    // then
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    assertThat(json(answer).getJsonArray("records"))
+        .extracting(record -> ((JsonObject) record).getString("key"))
+        .containsExactly("c");
+    assertThat(server.get(RECORDS + "?offset=1").statusCode()).isEqualTo(416);
   }
 
   @Test
