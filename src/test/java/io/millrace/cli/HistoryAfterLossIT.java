@@ -245,7 +245,7 @@ class HistoryAfterLossIT {
       writeAndUpload(broker, 0, 3);
       String time = Instant.now().toString();
       writeAndUpload(broker, 3, 4);
-      List<Path> originals = files(bucket(), ".records");
+      List<Path> originals = Await.until(() -> files(bucket(), ".records"));
       broker.deleting("topic", "delete-records", "t", "--before", "6");
       awaitBackup(bucket());
 
