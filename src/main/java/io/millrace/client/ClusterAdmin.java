@@ -90,7 +90,7 @@ public final class ClusterAdmin {
    * @param readOnly whether the store stays as it is; otherwise this cluster takes it over
    * @return fails with NOT_FOUND if there is no backup, POLICY_VIOLATION if the cluster is not
    *     empty or the store's owner still runs, or NON_EMPTY_GROUP if a group of the backup has
-   *     members
+   *     members that subscribe to the restored topics
    */
   public Future<RestoreReport> restore(boolean readOnly) {
     return restores.ask(

@@ -163,6 +163,16 @@ class RestoreIT {
         new StringDeserializer());
   }
 
+  private static void join(KafkaConsumer<String, String> member, String... topics) {
+    member.subscribe(List.of(topics));
+    Await.until(
+        () -> {
+          member.poll(Duration.ofMillis(20));
+          Await.require(!member.assignment().isEmpty(), "the member has not joined");
+          return member;
+        });
+  }
+
   @Test
   void shouldRehearseBesideTheRunningBroker() throws Exception {
     try (CommandBroker copy = broker(folder, shared.resolve("bucket"))) {
@@ -235,18 +245,15 @@ class RestoreIT {
       next.deleting("topic", "delete", "orders");
       next.done("topic", "create", "orders");
       try (KafkaConsumer<String, String> member = member(next)) {
-        member.subscribe(List.of("plain", "saved", "earlier"));
-        Await.until(
-            () -> {
-              member.poll(Duration.ofMillis(20));
-              Await.require(!member.assignment().isEmpty(), "the member has not joined");
-              return member;
-            });
+        join(member, "plain", "saved", "earlier");
         next.talk("topic", "restore", "orders", "--as", "saved")
             .assertFailed(ExitCode.FAILED, "groups that have members: billing");
         next.talk(earlier).assertFailed(ExitCode.FAILED, "groups that have members: billing");
       }
-      next.done(earlier);
+      try (KafkaConsumer<String, String> member = member(next)) {
+        join(member, "plain");
+        next.done(earlier);
+      }
       String report = next.done("topic", "restore", "orders", "--as", "saved");
 
       // then

@@ -103,6 +103,27 @@ class LinkPromotionIT {
 
   @Test
   @LongRun
+  void shouldCopyTheOffsetsOfAGroupWhoseMembersReadOtherTopics() {
+    // given
+    east.create("unread", 1, Map.of());
+    east.write("unread", "a", "b");
+    east.commit("busy", "unread", 2);
+    west.create("elsewhere", 1, Map.of());
+    try (KafkaConsumer<String, String> member = member(west, "busy", "elsewhere")) {
+      west.link("unread", east, "--topics unread");
+
+      // when
+      String promoted = west.command("link promote unread");
+
+      // then
+      assertThat(promoted).contains("the offsets of 1 groups were copied");
+      west.awaitCommitted("busy", "unread", 2);
+      assertThat(member.assignment()).containsExactly(new TopicPartition("elsewhere", 0));
+    }
+  }
+
+  @Test
+  @LongRun
   void shouldCountOnlyTheGroupsOfThePromotedTopics() {
     // given
     east.create("first", 1, Map.of());
