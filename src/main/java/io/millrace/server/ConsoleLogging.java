@@ -109,6 +109,21 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
     }
   }
 
+  /**
+   * The filter for MicroRaft's warnings about a response that arrives after an election, as in a
+   * clean stop of the controller. The library drops it, and the node logs the election itself.
+   */
+  private static final class LateRaftResponses extends Filter<ILoggingEvent> {
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+      boolean isLate =
+          event.getLoggerName().startsWith("io.microraft.")
+              && event.getLoggerName().endsWith("ResponseHandler")
+              && Stream.of("not LEADER", "Stale").anyMatch(event.getMessage()::contains);
+      return isLate ? FilterReply.DENY : FilterReply.NEUTRAL;
+    }
+  }
+
   private static PatternLayoutEncoder text() {
     PatternLayoutEncoder encoder = new PatternLayoutEncoder();
     encoder.setPattern(PATTERN);
@@ -140,6 +155,7 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
     appender.setTarget("System.err");
     appender.setEncoder(encoder);
     appender.addFilter(new EarlyConnections());
+    appender.addFilter(new LateRaftResponses());
     appender.start();
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.addAppender(appender);

@@ -15,6 +15,8 @@ import io.netty.util.concurrent.DefaultPromise;
 import io.netty.util.internal.MacAddressUtil;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.impl.VertxEventLoopGroup;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +25,8 @@ import org.apache.kafka.common.network.Selector;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConsoleLoggingTest {
   private static final List<String> OF_PEERS =
@@ -142,6 +146,37 @@ class ConsoleLoggingTest {
     assertThat(decisionOn(new IllegalStateException())).isEqualTo(FilterReply.NEUTRAL);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "AppendEntriesFailure|is ignored since we are not LEADER|DENY",
+        "AppendEntriesSuccess|We are not LEADER anymore|DENY",
+        "PreVote|Stale {} is received|DENY",
+        "Vote|Stale {} is received|DENY",
+        "AppendEntriesFailure|Cannot decrement next index|NEUTRAL",
+        "AppendEntriesSuccess|Ignored invalid response|NEUTRAL"
+      })
+  void shouldNotWarnOfARaftResponseThatArrivesAfterAnElection(
+      String response, String message, FilterReply expected) throws IOException {
+    // given
+    String handler = "io.microraft.impl.handler." + response + "ResponseHandler";
+    try (InputStream code = getClass().getResourceAsStream(classFile(handler))) {
+      assertThat(new String(code.readAllBytes(), StandardCharsets.ISO_8859_1)).contains(message);
+    }
+    ConsoleLogging.configure(context, null, null);
+
+    // when
+    FilterReply decision = decisionOn(context.getLogger(handler), message, null);
+
+    // then
+    assertThat(decision).isEqualTo(expected);
+  }
+
+  private static String classFile(String name) {
+    return "/" + name.replace('.', '/') + ".class";
+  }
+
   @Test
   void shouldNotWarnOnAMachineWithoutANetwork() {
     // when
@@ -152,8 +187,11 @@ class ConsoleLoggingTest {
   }
 
   private FilterReply decisionOn(Throwable cause) {
-    LoggingEvent event =
-        new LoggingEvent("", context.getLogger(ServerBootstrap.class), Level.WARN, "", cause, null);
+    return decisionOn(context.getLogger(ServerBootstrap.class), "", cause);
+  }
+
+  private FilterReply decisionOn(Logger logger, String message, @Nullable Throwable cause) {
+    LoggingEvent event = new LoggingEvent("", logger, Level.WARN, message, cause, null);
     return context.getLogger("ROOT").iteratorForAppenders().next().getFilterChainDecision(event);
   }
 }
