@@ -22,6 +22,9 @@ final class AgingRun {
 
   private static final Duration LONGEST_TURN = Duration.ofMinutes(6);
 
+  /** The time between two starts of a node that is disturbed. */
+  static final Duration LIFETIME = LONGEST_TURN.multipliedBy(2);
+
   /** No multiple of the nodes' intervals, so that samples meet every phase of a sawtooth. */
   private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(17);
 

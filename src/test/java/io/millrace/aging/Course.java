@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -27,6 +28,16 @@ record Course(List<Period> periods) {
           begin.plus(minute.multipliedBy(fromMinute)),
           begin.plus(minute.multipliedBy(toMinute)),
           hasEnded);
+    }
+
+    /** The period with this begin that lasts at least so long. */
+    Period prolongedTo(Duration length) {
+      return new Period(name, begin, Collections.max(List.of(end, begin.plus(length))), hasEnded);
+    }
+
+    /** The period with this end that lasts at least so long. */
+    Period backdatedTo(Duration length) {
+      return new Period(name, Collections.min(List.of(begin, end.minus(length))), end, hasEnded);
     }
   }
 

@@ -44,6 +44,13 @@ final class Sampler {
     return "node " + node + ": " + amount;
   }
 
+  /** Whether a subject is of a process that the run ends and starts again. */
+  static boolean restarts(String subject) {
+    return subject.startsWith("node ")
+        && !subject.startsWith(subject(Cluster.OLDEST, ""))
+        && !subject.endsWith(FILES);
+  }
+
   static List<String> subjects() {
     Stream<String> ofNodes =
         Stream.concat(Stream.of(HEAP, FILES), METRICS.keySet().stream())

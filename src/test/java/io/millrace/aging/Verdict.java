@@ -3,6 +3,7 @@ package io.millrace.aging;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -100,13 +101,16 @@ final class Verdict {
   /**
    * Compares the means of the first and the last twelve minutes of the last hour. In that time each
    * of the two younger nodes starts once. Their direct memory has two levels, each for half of that
-   * time, so a median would be either.
+   * time, so a median would be either. A shorter run scales these periods down, except for the
+   * amounts of those two processes, which rise after each start.
    */
   private void judgeGrowth(Course.Period load) throws IOException {
     Map<String, List<Journal.Entry>> samples = bySubject(Journal.samples(run));
     for (String subject : Sampler.subjects()) {
-      long[] early = sorted(samples.getOrDefault(subject, List.of()), load.part(30, 42));
-      long[] late = sorted(samples.getOrDefault(subject, List.of()), load.part(78, 90));
+      List<Journal.Entry> all = samples.getOrDefault(subject, List.of());
+      Duration least = Sampler.restarts(subject) ? AgingRun.LIFETIME : Duration.ZERO;
+      long[] early = sorted(all, load.part(30, 42).prolongedTo(least));
+      long[] late = sorted(all, load.part(78, 90).backdatedTo(least));
       if (Math.min(early.length, late.length) < MIN_SAMPLES) {
         judge(false, "%s: too few samples", subject);
       } else {

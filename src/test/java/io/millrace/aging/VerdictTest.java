@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class VerdictTest {
   private static final String HEAP = Sampler.subject(Cluster.OLDEST, Sampler.HEAP);
@@ -38,18 +40,23 @@ final class VerdictTest {
 
   /** Writes a run with these values for each minute. */
   private void write(IntUnaryOperator heap, IntUnaryOperator expiries) throws IOException {
-    period(AgingRun.RUN, 0, 91);
-    period(AgingRun.LOAD, 0, 90);
+    write(90, HEAP, heap, expiries);
+  }
+
+  private void write(int minutes, String varied, IntUnaryOperator values, IntUnaryOperator expiries)
+      throws IOException {
+    period(AgingRun.RUN, 0, minutes + 1);
+    period(AgingRun.LOAD, 0, minutes);
     period("STOP 1", 3, 4);
     period("KILL 2", 9, 10);
     period("REPLACE 1", 15, 16);
     for (int node = 1; node <= Node.SOURCE; node++) {
       Files.createFile(new Node(run, node).log());
     }
-    for (int at = 0; at <= 90; at += 3) {
+    for (int at = 0; at <= minutes; at += minutes / 30) {
       for (String subject : Sampler.subjects()) {
         Journal.samples(run)
-            .add(minute(at), subject, subject.equals(HEAP) ? heap.applyAsInt(at) : 1);
+            .add(minute(at), subject, subject.equals(varied) ? values.applyAsInt(at) : 1);
       }
       Journal.tallies(run).add(minute(at), Event.TRASH_EXPIRED.name(), expiries.applyAsInt(at));
     }
@@ -79,6 +86,18 @@ final class VerdictTest {
         .zipSatisfy(
             List.of("visitors failed", "TRASH_EXPIRED", HEAP, "cannot delete", OUTAGE),
             (line, part) -> assertThat(line).contains(part));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0, 0", "1, 3, 1", "3, 0, 1"})
+  void shouldCompareWholeLifetimesOfARestartedNodeInAShortRun(int node, int leak, int broken)
+      throws IOException {
+    // given
+    IntUnaryOperator risingForTwelveMinutes = at -> 100 + 5 * (at % 12) + leak * at;
+    write(36, Sampler.subject(node, Sampler.HEAP), risingForTwelveMinutes, at -> at);
+
+    // when // then
+    assertThat(new Verdict(run).broken()).hasSize(broken).allMatch(line -> line.contains("heap"));
   }
 
   @Test
