@@ -5,6 +5,7 @@ import io.millrace.model.config.ListenerSettings;
 import io.millrace.tls.TlsEngine;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,6 +36,10 @@ public final class FailedHandshakes {
    */
   private static final Pattern PLAIN_ALERT =
       Pattern.compile("bad packet length|Insufficient buffer remaining for AEAD cipher fragment");
+
+  /** The messages with which BoringSSL and the JDK wrap the reason. */
+  private static final Set<String> WRAPPERS =
+      Set.of("General OpenSslEngine problem", "Unexpected exception");
 
   private final Listener listener;
   private final TimeSource time;
@@ -88,7 +93,7 @@ public final class FailedHandshakes {
   private static String describe(Throwable reason) {
     String message = String.valueOf(reason.getMessage());
     Throwable wrapped = reason.getCause();
-    if (wrapped != null && message.equals("General OpenSslEngine problem")) {
+    if (wrapped != null && WRAPPERS.contains(message)) {
       return describe(wrapped);
     }
     Matcher code = BORINGSSL_CODE.matcher(message);
