@@ -87,7 +87,7 @@ spec:
                   matchLabels: {app: millrace}
       containers:
         - name: millrace
-          image: "millrace:0.10.0"
+          image: "millrace:0.11.0-SNAPSHOT"
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           env:
             - name: POD_NAME
