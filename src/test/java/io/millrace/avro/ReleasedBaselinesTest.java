@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.avro.Schema;
 import org.apache.avro.SchemaNormalization;
-import org.apache.avro.SchemaParser;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,9 +34,6 @@ class ReleasedBaselinesTest {
 
   /** Schemas of messages, which the build generates from the IDL. New ones may be added. */
   private static final Path MESSAGES = Path.of("target/avro-schemas");
-
-  /** The last release whose messages were written in JSON. It has those of all earlier ones. */
-  private static final String LAST_IN_JSON = "abc47a7";
 
   /** Sample frames of the coordinators' messages. */
   private static final Path SENT = Path.of("src/test/resources/schemas");
@@ -78,7 +73,6 @@ class ReleasedBaselinesTest {
         released.stream()
             .filter(line -> line.matches("bus/\\w+Ask\\.avsc .*"))
             .map(line -> line.substring("bus/".length(), line.indexOf('.')))
-            .distinct() // Releases spell one schema in different ways.
             .toList();
 
     // then
@@ -108,33 +102,9 @@ class ReleasedBaselinesTest {
     }
   }
 
-  /**
-   * Adds the messages of a folder. A release's fingerprint is that of a JSON text, and Avro has
-   * several spellings for one schema. So a released text counts as today's too, if it parses to
-   * today's schema.
-   */
   private void addMessages(String listedAs, Path folder) throws IOException {
-    Map<String, String> released = new TreeMap<>();
-    for (String line : Released.lines(LAST_IN_JSON, "messages.txt.gz")) {
-      String[] nameAndText = line.split(" ", 2);
-      if (line.startsWith(listedAs + "/")) {
-        released.put(nameAndText[0], nameAndText[1]);
-      }
-    }
-    SchemaParser parser = new SchemaParser();
-    released.values().forEach(parser::parse);
-    Map<String, String> parsed = new TreeMap<>();
-    for (Schema schema : parser.getParsedNamedSchemas()) {
-      parsed.put(listedAs + "/" + schema.getName() + ".avsc", schema.toString());
-    }
-
     for (Path file : list(folder)) {
-      String name = listedAs + "/" + file.getFileName();
-      List<String> lines = lines(name, Files.readString(file));
-      today.addAll(lines);
-      if (released.containsKey(name) && lines.containsAll(lines(name, parsed.get(name)))) {
-        today.addAll(lines(name, released.get(name)));
-      }
+      today.addAll(lines(listedAs + "/" + file.getFileName(), Files.readString(file)));
     }
   }
 

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** A release's queue, tiered topic, key index, link, stored setting and backup open whole. */
 class ReleasedFeaturesIT {
   private static final List<String> RELEASES =
-      List.of("fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb");
+      List.of(
+          "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb", "e30b40a");
   private static final List<String> SAMPLE = Released.sample(RELEASES);
   private static final String NEVER = Integer.toString(Integer.MAX_VALUE);
 

@@ -16,15 +16,15 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * What each release had and wrote: lists of its interfaces, data directories, and what clients saw
- * of them. These files are never changed, since programs and disks out there are not either.
+ * The data directories that each release wrote, what clients saw of them, and the lists of the last
+ * release's interfaces. The data is never changed, since disks out there are not either.
  */
 public final class Released {
   /** The released commits, oldest first. Each names a folder of resources. */
   public static final List<String> COMMITS =
       List.of(
           "190c16c", "95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7",
-          "c41b5cb");
+          "c41b5cb", "e30b40a");
 
   private Released() {}
 
@@ -33,13 +33,9 @@ public final class Released {
     return commits.subList(commits.size() - Seeds.sample(1, commits.size()), commits.size());
   }
 
-  /** The lines of a list in all releases that have it, each line once. */
+  /** The lines of a list of the last release's interfaces. */
   public static List<String> lines(String file) {
-    return COMMITS.stream()
-        .filter(commit -> Released.class.getResource(resource(commit, file)) != null)
-        .flatMap(commit -> lines(commit, file).stream())
-        .distinct()
-        .toList();
+    return lines(COMMITS.get(COMMITS.size() - 1), file);
   }
 
   /** The lines of a list of one release, as they are or compressed by gzip. */

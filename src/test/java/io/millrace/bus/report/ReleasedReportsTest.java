@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 import io.millrace.bus.report.ReportSamples.Sample;
+import io.millrace.testing.Released;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -31,9 +29,9 @@ class ReleasedReportsTest {
   private static Map<String, String> released;
 
   @BeforeAll
-  static void readReleased() throws IOException {
+  static void readReleased() {
     released =
-        Files.readAllLines(Path.of("src/test/resources/released/c41b5cb/reports.txt")).stream()
+        Released.lines("reports.txt").stream()
             .map(line -> line.split("\t", 2))
             .collect(Collectors.toMap(line -> line[0], line -> line[1]));
   }

@@ -78,7 +78,8 @@ class ReleasedDataIT {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb"
+        "95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb",
+        "e30b40a"
       })
   void shouldShowTheDataOfThreeNodes(String commit) {
     // given
