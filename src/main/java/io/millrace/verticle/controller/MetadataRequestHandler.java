@@ -31,7 +31,7 @@ final class MetadataRequestHandler {
   private int pending;
 
   /**
-   * @param maxPending the requests that may wait for the controller; others are throttled
+   * @param maxPending the changes that may wait for the controller; others are throttled
    */
   MetadataRequestHandler(
       ControllerChannel controller, ImagePublications publications, NodeId self, int maxPending) {
@@ -50,33 +50,37 @@ final class MetadataRequestHandler {
             handle(request).onSuccess(reply -> outbox.send(request.replyTo(), reply)));
   }
 
-  /** Handles a request; completes with its reply, never fails. */
+  /**
+   * Handles a request; completes with its reply, never fails. A producer id is no change: all
+   * requests for one wait for the same block, and each counts against the limits of its endpoint.
+   */
   Future<MetadataReply> handle(MetadataRequest request) {
+    long id = request.correlationId();
+    Future<MetadataReply> reply =
+        request instanceof AllocateProducerId
+            ? producerIds
+                .allocate()
+                .map(producerId -> new MetadataReply.ProducerIdAllocated(id, producerId))
+            : execute((ExecuteCommand) request);
+    return reply.otherwise(failure -> failed(id, failure));
+  }
+
+  private Future<MetadataReply> execute(ExecuteCommand request) {
+    long id = request.correlationId();
     if (pending >= maxPending) {
       return Future.succeededFuture(
           new MetadataReply.Failed(
-              request.correlationId(),
+              id,
               ErrorCode.THROTTLED,
               pending
                   + " metadata changes are already waiting (metadata.pending.max); retry later"));
     }
     pending++;
-    return execute(request)
-        .onComplete(done -> pending--)
-        .otherwise(failure -> failed(request.correlationId(), failure));
-  }
-
-  private Future<MetadataReply> execute(MetadataRequest request) {
-    long id = request.correlationId();
-    if (request instanceof AllocateProducerId) {
-      return producerIds
-          .allocate()
-          .map(producerId -> new MetadataReply.ProducerIdAllocated(id, producerId));
-    }
     return controller
-        .send(((ExecuteCommand) request).command(), TIMEOUT_MS)
+        .send(request.command(), TIMEOUT_MS)
         .compose(result -> publications.published(result.imageVersion()).map(seen -> result))
-        .map(result -> new MetadataReply.CommandExecuted(id, result));
+        .<MetadataReply>map(result -> new MetadataReply.CommandExecuted(id, result))
+        .onComplete(done -> pending--);
   }
 
   private static MetadataReply failed(long correlationId, Throwable failure) {

@@ -24,9 +24,11 @@ import io.millrace.testing.TestImage;
 import io.millrace.testing.TestLoop;
 import io.millrace.verticle.shard.TestNode;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +68,41 @@ class MetadataRequestHandlerIT {
     assertAnsweredOnceSeen(
         new ControllerCommand.CreatePartitions(new TopicName("t"), 3),
         new ControllerResult.TopicChanged(TOPIC, DECIDED_IN));
+  }
+
+  @Test
+  void shouldThrottleNeitherProducerIdsNorChangesWhileManyIdsAreAwaited() {
+    // given
+    Promise<ControllerResult> block = Promise.promise();
+    ControllerChannel controller =
+        (sent, timeoutMs) ->
+            sent instanceof ControllerCommand.AllocateProducerIds
+                ? block.future()
+                : Future.succeededFuture(new ControllerResult.TopicChanged(TOPIC, DECIDED_IN));
+    MetadataRequestHandler requests =
+        new MetadataRequestHandler(controller, publications, new NodeId(1), 10);
+    publish(DECIDED_IN);
+
+    // when
+    List<Future<MetadataReply>> ids =
+        owner.call(
+            () ->
+                LongStream.range(0, 100)
+                    .mapToObj(
+                        id -> requests.handle(new MetadataRequest.AllocateProducerId(id, NOBODY)))
+                    .toList());
+    ControllerCommand<?> command = new ControllerCommand.CreatePartitions(new TopicName("t"), 3);
+    Future<MetadataReply> change =
+        owner.call(() -> requests.handle(new MetadataRequest.ExecuteCommand(100, NOBODY, command)));
+    owner.run(() -> block.complete(new ControllerResult.ProducerIdsAllocated(0, 100)));
+
+    // then
+    assertThat(ids.stream().map(TestNode::get))
+        .isEqualTo(
+            LongStream.range(0, 100)
+                .mapToObj(id -> new MetadataReply.ProducerIdAllocated(id, id))
+                .toList());
+    assertThat(TestNode.get(change)).isInstanceOf(MetadataReply.CommandExecuted.class);
   }
 
   private void assertAnsweredOnceSeen(ControllerCommand<?> command, ControllerResult decided) {
