@@ -7,6 +7,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,6 +42,10 @@ public final class BlockingConsumer implements AutoCloseable {
 
   // The polling thread's.
   private final Map<TopicPartition, Long> positions = new HashMap<>();
+
+  /** The partitions whose positions have changed since the last poll began. */
+  private final List<TopicPartition> movedSincePoll = new ArrayList<>();
+
   private RebalanceListener listener = new RebalanceListener() {};
   private final PolledProgress progress = new PolledProgress();
   private final AsyncCommits asyncCommits = new AsyncCommits();
@@ -117,7 +122,7 @@ public final class BlockingConsumer implements AutoCloseable {
     isBehindCommit = false;
     isTable = subscription.isTable();
     // Asked for where nothing has been delivered yet: on the loop, as soon as it is open.
-    positions.putAll(
+    moveTo(
         awaitOnLoop(
             () -> consumer.subscribe(subscription).compose(opened -> consumer.positions())));
   }
@@ -149,7 +154,8 @@ public final class BlockingConsumer implements AutoCloseable {
     if (isBehindCommit) {
       continueFromCommit();
     }
-    progress.onPoll(positions);
+    progress.onPoll(positions, movedSincePoll);
+    movedSincePoll.clear();
     List<ConsumerRecord> polled;
     try {
       polled = queue.poll(patience.toNanos(), Math.min(maxRecords, maxPollRecords));
@@ -179,9 +185,18 @@ public final class BlockingConsumer implements AutoCloseable {
       if (next == null
           || next.partition() != record.partition()
           || !next.topic().equals(record.topic())) {
-        positions.put(TopicPartition.of(record.topic(), record.partition()), record.offset() + 1);
+        TopicPartition partition = TopicPartition.of(record.topic(), record.partition());
+        positions.put(partition, record.offset() + 1);
+        movedSincePoll.add(partition);
       }
     }
+  }
+
+  /** Sets some positions. The next poll confirms all, since others may change with them. */
+  private void moveTo(Map<TopicPartition, Long> offsets) {
+    positions.putAll(offsets);
+    movedSincePoll.clear();
+    movedSincePoll.addAll(positions.keySet());
   }
 
   /**
@@ -267,7 +282,7 @@ public final class BlockingConsumer implements AutoCloseable {
           () -> {
             member = now;
             generation = ofAssignment;
-            positions.putAll(assigned);
+            moveTo(assigned);
             forTransactions.forEach(
                 (partition, offset) ->
                     positions.computeIfPresent(partition, (p, begin) -> Math.max(begin, offset)));
@@ -508,7 +523,7 @@ public final class BlockingConsumer implements AutoCloseable {
     Map<TopicPartition, Long> unread = firstUnread();
     forTransactions.clear();
     // On the loop, before the first record from there is delivered.
-    positions.putAll(
+    moveTo(
         awaitOnLoop(
             () ->
                 consumer

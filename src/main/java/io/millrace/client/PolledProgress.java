@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.TopicPartition;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -37,10 +38,20 @@ final class PolledProgress implements FinishedOffsets {
     polled = true;
   }
 
-  /** A poll begins: everything before these positions is processed. */
-  void onPoll(Map<TopicPartition, Long> positions) {
+  /**
+   * A poll begins: everything before these positions is processed.
+   *
+   * @param moved the partitions whose positions may have changed since the last poll began
+   */
+  void onPoll(Map<TopicPartition, Long> positions, List<TopicPartition> moved) {
     polling = true;
-    reached(positions);
+    for (TopicPartition partition : moved) {
+      Long position = positions.get(partition);
+      if (position != null) {
+        processed.put(partition, position);
+      }
+    }
+    polled = true;
   }
 
   void onPolled() {

@@ -1,14 +1,11 @@
 package io.millrace.model;
 
-import java.util.regex.Pattern;
-
 /**
  * A valid topic name: 1 to 249 of {@code [A-Za-z0-9._-]}, and neither "." nor ".." (Kafka's rule,
  * so that names are file names).
  */
 public record TopicName(String value) implements Comparable<TopicName> {
   public static final int MAX_LENGTH = 249;
-  private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9._-]{1," + MAX_LENGTH + "}");
 
   /**
    * @throws StreamException INVALID_TOPIC if the name breaks the rule
@@ -27,7 +24,21 @@ public record TopicName(String value) implements Comparable<TopicName> {
 
   /** Whether a topic can have this name. */
   public static boolean isValid(String name) {
-    return LEGAL.matcher(name).matches() && !name.equals(".") && !name.equals("..");
+    // No regular expression, since clients and endpoints check a name for each batch.
+    for (int at = 0; at < name.length(); at++) {
+      if (!isLegal(name.charAt(at))) {
+        return false;
+      }
+    }
+    return !name.isEmpty()
+        && name.length() <= MAX_LENGTH
+        && !name.equals(".")
+        && !name.equals("..");
+  }
+
+  private static boolean isLegal(char c) {
+    boolean isLetter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    return isLetter || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
   }
 
   /** Whether only the server itself writes to the topic; see {@link InternalTopics}. */
