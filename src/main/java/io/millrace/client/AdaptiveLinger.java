@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.client.PartitionQueue.Haste;
 import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +82,7 @@ final class AdaptiveLinger {
         held.add(next);
         sender.onFull(next.queue()); // With acks=0, it leaves unless a stream begins now.
       } else {
-        next.queue().hurry(next.batch());
+        next.queue().hurry(next.batch(), Haste.READY);
       }
     }
     if (!held.isEmpty() && !hasTimer) {
@@ -114,7 +115,7 @@ final class AdaptiveLinger {
       boolean isDue =
           next.followsFull() ? next.batch().createdNanos() - filledByNanos <= 0 : isSecond;
       if (isDue || !isStreaming) {
-        next.queue().hurry(next.batch());
+        next.queue().hurry(next.batch(), Haste.READY);
       } else {
         held.add(next);
       }

@@ -2,15 +2,13 @@ package io.millrace.client;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The memory of a producer ({@code buffer.memory}): counts the bytes of records that wait to be
- * acknowledged, lets threads wait for room, and pools the arrays that batches are built in.
+ * acknowledged, and lets threads wait for room. What is not reserved can hold idle arrays.
  *
  * <p>Invariant: 0 <= reserved; and reserved <= total, but for records that were taken in before it
  * was known how many batches they need: one for each partition of their topic at most.
@@ -19,23 +17,21 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class BufferMemory {
   private final long totalBytes;
-  private final int arrayBytes;
-  private final int maxPooled;
   private final AtomicLong reserved = new AtomicLong();
-  private final ConcurrentLinkedQueue<byte[]> pool = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger pooled = new AtomicInteger();
+  private final ArrayPool pool;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition room = lock.newCondition();
-  private final AtomicInteger waiters = new AtomicInteger();
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
+  /** The least room for which a thread waits. Written under the lock. */
+  private volatile long leastWantedBytes = Long.MAX_VALUE;
+
   /**
-   * @param arrayBytes size of the arrays that are kept
+   * @param arrayBytes the size of the largest arrays that are kept
    */
   BufferMemory(long totalBytes, int arrayBytes) {
+    this.pool = new ArrayPool(arrayBytes);
     this.totalBytes = totalBytes;
-    this.arrayBytes = arrayBytes;
-    this.maxPooled = (int) Math.min(1 << 16, totalBytes / Math.max(1, arrayBytes));
   }
 
   /** Adds a listener that is called after every release, on the thread that releases. */
@@ -77,7 +73,7 @@ final class BufferMemory {
     if (left < 0) {
       throw new IllegalStateException("buffer memory was released twice: " + left);
     }
-    if (waiters.get() > 0) {
+    if (totalBytes - left >= leastWantedBytes) {
       signalAll();
     }
     listeners.forEach(Runnable::run);
@@ -86,6 +82,7 @@ final class BufferMemory {
   private void signalAll() {
     lock.lock();
     try {
+      leastWantedBytes = Long.MAX_VALUE;
       room.signalAll();
     } finally {
       lock.unlock();
@@ -99,38 +96,29 @@ final class BufferMemory {
    * @throws InterruptedException if the thread is interrupted
    */
   boolean awaitRoom(long bytes, long nanos) throws InterruptedException {
-    waiters.incrementAndGet();
     lock.lock();
     try {
-      long left = nanos;
-      while (reserved.get() + bytes > totalBytes) {
-        if (left <= 0) {
+      for (long left = nanos; ; left = room.awaitNanos(left)) {
+        // Set before the check: a release either sees it, or is seen.
+        leastWantedBytes = Math.min(leastWantedBytes, bytes);
+        if (reserved.get() + bytes <= totalBytes) {
+          return true;
+        } else if (left <= 0) {
           return false;
         }
-        left = room.awaitNanos(left);
       }
-      return true;
     } finally {
       lock.unlock();
-      waiters.decrementAndGet();
     }
   }
 
-  /** An array to build a batch in; its content is undefined. */
-  byte[] takeArray() {
-    byte[] array = pool.poll();
-    if (array == null) {
-      return new byte[arrayBytes];
-    }
-    pooled.decrementAndGet();
-    return array;
+  /** An array to build a batch in, whose size is reserved already; its content is undefined. */
+  byte[] takeArray(int sizeBytes) {
+    return pool.take(sizeBytes, totalBytes - reserved.get());
   }
 
-  /** Returns an array to the pool; one of another size is left to the garbage collector. */
+  /** Takes back an array of {@link #takeArray}. */
   void giveArray(byte[] array) {
-    if (array.length == arrayBytes && pooled.get() < maxPooled) {
-      pooled.incrementAndGet();
-      pool.add(array);
-    }
+    pool.give(array);
   }
 }

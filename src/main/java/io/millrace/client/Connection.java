@@ -49,6 +49,7 @@ final class Connection {
 
   private final ClientMetrics metrics = new ClientMetrics();
   private final RepeatedGoaways goaways = new RepeatedGoaways();
+  private RoundTrips roundTrips = new RoundTrips();
   private boolean knowsSplits;
   private long nextRequestId = 1;
   private boolean leaving; // The broker has asked to leave: answers may come, nothing is sent.
@@ -170,6 +171,11 @@ final class Connection {
   /** The figures of the client that owns this connection; for any thread. */
   ClientMetrics metrics() {
     return metrics;
+  }
+
+  /** Those of the batches on the present channel. */
+  RoundTrips roundTrips() {
+    return roundTrips;
   }
 
   BrokerChannel channel() {
@@ -393,6 +399,7 @@ final class Connection {
   /** The handshake of a new channel is complete. */
   void onUp(Welcome welcome) {
     knowsSplits = welcome.getFeatures().contains(Features.SPLITS);
+    roundTrips = new RoundTrips();
     metrics.isConnected = true;
     moves.onConnected();
     sendPending();

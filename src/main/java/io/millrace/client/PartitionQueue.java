@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of one partition's batches that are not in flight: one that is being filled, and full
- * ones before it. A record that finds the last batch full begins another, as long as there is
- * memory.
+ * ones before it. A batch begins with little memory, which grows with its records. It is ready at
+ * {@code batch.size}, and takes further records until it leaves, as far as {@link BatchGrowth}
+ * allows.
  *
  * <p>Threading: any thread appends, under a lock held for the copy of one record; the loop takes.
  */
@@ -23,11 +24,12 @@ final class PartitionQueue {
   private final EventLoop loop;
   private final RecordSender sender;
   private final @Nullable AdaptiveLinger linger;
+  private final BatchGrowth growth;
 
   // Guarded by this.
   private final ArrayDeque<ProduceBatch> full = new ArrayDeque<>();
   private @Nullable ProduceBatch open;
-  private boolean isOpenAwaited;
+  private Haste haste = Haste.LINGERS; // Of the open batch.
   private boolean closed;
   private int partitionCount;
 
@@ -40,6 +42,15 @@ final class PartitionQueue {
     /** The partition count has changed since the partition was chosen. */
     RECOUNTED,
     CLOSED
+  }
+
+  /** How soon an open batch leaves, in rising order. */
+  enum Haste {
+    LINGERS,
+    /** It leaves unless its partition is behind. */
+    READY,
+    /** A thread waits for it. */
+    AWAITED
   }
 
   /** Whether a batch may be begun for a record. */
@@ -64,6 +75,15 @@ final class PartitionQueue {
     this.loop = loop;
     this.sender = sender;
     this.linger = sender.lingerOf(topic);
+    this.growth = new BatchGrowth(limits, loop.nanoTime());
+  }
+
+  BatchLimits limits() {
+    return limits;
+  }
+
+  BatchGrowth growth() {
+    return growth;
   }
 
   String topic() {
@@ -86,36 +106,32 @@ final class PartitionQueue {
     long timestampMs =
         record.timestampMs() == ProducerRecord.NOW ? loop.wallClockMs() : record.timestampMs();
     AdaptiveLinger.Begun begun = null;
-    boolean filled = false;
+    boolean filled;
     Appended outcome = Appended.YES;
     synchronized (this) {
-      ProduceBatch batch = open;
       if (closed) {
-        outcome = Appended.CLOSED;
+        return Appended.CLOSED;
       } else if (partitionCount != 0 && placingCount != partitionCount) {
-        outcome = Appended.RECOUNTED;
-      } else if (batch == null
-          || !batch.tryAppend(record, timestampMs, limits.batchBytes(), whoWaits)) {
-        filled = batch != null;
-        closeOpen();
-        ProduceBatch next = begin(sizeBound, mayBegin);
-        if (next == null) {
-          outcome = mayBegin == Begin.NO ? Appended.NO_BATCH : Appended.NO_MEMORY;
-        } else {
-          appendFirst(next, record, timestampMs, whoWaits);
-          begun = new AdaptiveLinger.Begun(this, next, filled);
+        return Appended.RECOUNTED;
+      }
+      filled = passOnIfFull(sizeBound);
+      ProduceBatch batch = open;
+      if (batch != null) {
+        outcome = makeRoom(batch, sizeBound, mayBegin);
+        if (outcome == Appended.YES) {
+          batch.append(record, sizeBound, timestampMs, whoWaits);
         }
+      } else if ((batch = begin(sizeBound, mayBegin)) == null) {
+        outcome = mayBegin == Begin.NO ? Appended.NO_BATCH : Appended.NO_MEMORY;
+      } else {
+        appendFirst(batch, record, sizeBound, timestampMs, whoWaits);
+        begun = new AdaptiveLinger.Begun(this, batch, filled);
       }
-      if (whoWaits instanceof AwaitedSend send
-          && outcome == Appended.YES
-          && open != null
-          && send.onBatched(this, open)) {
-        isOpenAwaited = true;
-        filled = true;
-      }
-      if (open != null && open.isFull(limits.batchBytes())) {
-        closeOpen();
-        filled = true;
+      if (batch != null && outcome == Appended.YES) {
+        if (whoWaits instanceof AwaitedSend send && send.onBatched(this, batch)) {
+          filled |= raise(Haste.AWAITED);
+        }
+        filled |= passOnIfFull(1);
       }
     }
     if (linger != null && outcome == Appended.YES) {
@@ -129,28 +145,69 @@ final class PartitionQueue {
     return outcome;
   }
 
+  /**
+   * Closes the open batch if it has no room for so many bytes, or makes it ready if it can grow.
+   *
+   * @return whether the sender must be told
+   */
+  private boolean passOnIfFull(long bytes) {
+    ProduceBatch batch = open;
+    if (batch == null || batch.sizeWithBytes(bytes) <= limits.batchBytes()) {
+      return false;
+    } else if (batch.uncompressedBytes() + bytes <= growth.limitBytes()) {
+      return raise(Haste.READY);
+    }
+    closeOpen();
+    return true;
+  }
+
+  /** A record that can go to any partition makes no batch grow while another could be begun. */
+  private Appended makeRoom(ProduceBatch batch, long sizeBound, Begin mayBegin) {
+    long neededBytes = batch.sizeWithBytes(sizeBound);
+    boolean grows = neededBytes > limits.batchBytes();
+    if (grows && mayBegin == Begin.NO) {
+      return Appended.NO_BATCH;
+    } else if (neededBytes > batch.reservedBytes()) {
+      long bytes = limits.memoryFor(neededBytes);
+      if (!reserve(bytes - batch.reservedBytes(), mayBegin)) {
+        return Appended.NO_MEMORY;
+      }
+      batch.extend(bytes, memory);
+    }
+    if (grows) {
+      batch.onGrown();
+    }
+    return Appended.YES;
+  }
+
   private @Nullable ProduceBatch begin(long sizeBound, Begin mayBegin) {
-    boolean usual = sizeBound + ProduceBatch.OVERHEAD_BYTES <= limits.arrayBytes();
-    long bytes = usual ? limits.arrayBytes() : sizeBound + ProduceBatch.OVERHEAD_BYTES;
-    if (mayBegin == Begin.ALWAYS) {
-      memory.reserveAnyway(bytes);
-    } else if (mayBegin == Begin.NO || !memory.tryReserve(bytes)) {
+    long bytes = limits.memoryFor(sizeBound + ProduceBatch.OVERHEAD_BYTES);
+    if (mayBegin == Begin.NO || !reserve(bytes, mayBegin)) {
       return null;
     }
-    byte[] array = usual ? memory.takeArray() : new byte[(int) bytes];
+    byte[] array = memory.takeArray((int) bytes);
     return new ProduceBatch(
         topic, partition, partitionCount, limits.compression(), array, bytes, loop.nanoTime());
+  }
+
+  private boolean reserve(long bytes, Begin mayBegin) {
+    if (mayBegin == Begin.ALWAYS) {
+      memory.reserveAnyway(bytes);
+      return true;
+    }
+    return memory.tryReserve(bytes);
   }
 
   private void appendFirst(
       ProduceBatch batch,
       ProducerRecord record,
+      long sizeBound,
       long timestampMs,
       @Nullable Completable<RecordMetadata> whoWaits) {
     try {
-      batch.tryAppend(record, timestampMs, limits.batchBytes(), whoWaits);
+      batch.append(record, sizeBound, timestampMs, whoWaits);
       open = batch;
-      isOpenAwaited = false;
+      haste = Haste.LINGERS;
     } catch (RuntimeException e) {
       memory.giveArray(batch.memory());
       memory.release(batch.reservedBytes());
@@ -159,14 +216,24 @@ final class PartitionQueue {
   }
 
   /** Ends the lingering of a batch. It still takes records until it can be sent. */
-  void hurry(ProduceBatch batch) {
+  void hurry(ProduceBatch batch, Haste to) {
     synchronized (this) {
-      if (batch != open || isOpenAwaited) {
+      if (batch != open || !raise(to)) {
         return;
       }
-      isOpenAwaited = true;
     }
     sender.onFull(this);
+  }
+
+  private boolean raise(Haste to) {
+    boolean rises = to.compareTo(haste) > 0;
+    haste = rises ? to : haste;
+    return rises;
+  }
+
+  /** Whether a backlog can hold back a batch. A given {@code linger.ms} is its longest wait. */
+  boolean isAdaptive() {
+    return linger != null;
   }
 
   /** Whether the next batch leaves without lingering, once those before it are acknowledged. */
@@ -182,15 +249,20 @@ final class PartitionQueue {
   }
 
   /**
-   * The next batch to send: a full one, or the one being filled if it has lingered.
+   * The next batch to send: a full one, or else the open one.
    *
-   * @param evenIfNotDue whether the one being filled is taken in any case
+   * @param least the haste that the open one needs
    */
-  synchronized @Nullable ProduceBatch take(long nowNanos, boolean evenIfNotDue) {
+  synchronized @Nullable ProduceBatch take(long nowNanos, Haste least) {
     ProduceBatch batch = full.poll();
-    if (batch == null && open != null && (evenIfNotDue || isOpenAwaited || isDue(open, nowNanos))) {
-      batch = open;
-      open = null;
+    if (batch == null && open != null) {
+      if (isDue(open, nowNanos)) {
+        raise(Haste.READY);
+      }
+      if (haste.compareTo(least) >= 0) {
+        batch = open;
+        open = null;
+      }
     }
     return batch;
   }

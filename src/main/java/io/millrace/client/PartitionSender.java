@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.client.PartitionQueue.Haste;
 import io.millrace.model.Acks;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>the sequences in flight follow each other without a gap, oldest first
  *   <li>all unanswered batches are on one connection
+ *   <li>without idempotence, nothing is sent behind a batch that may have to be divided
  *   <li>a batch that waits to be sent again is sent before any that was never sent
  *   <li>a batch whose outcome is unknown is never numbered anew: it is sent again as it was, or
  *       failed with UNKNOWN_OUTCOME, and with it those behind it
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 final class PartitionSender {
   /** The interval of attempts during a split, which takes about a tenth of a second. */
   private static final long SPLIT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+  /** The resolution of the loop's timers. */
+  private static final long MIN_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final PartitionQueue queue;
   private final TopicSenders family;
@@ -54,6 +59,7 @@ final class PartitionSender {
   private long pumpRequestedNanos;
   private long lastSentNanos;
   private boolean hasSent;
+  private boolean wasLate; // The last acknowledgement.
 
   PartitionSender(
       PartitionQueue queue,
@@ -108,7 +114,11 @@ final class PartitionSender {
 
   /** Sends what may be sent now. */
   void pump() {
-    while (takeRoute() && route.isWritable()) {
+    while (takeRoute()) {
+      if (!route.isWritable()) {
+        sender.awaitWritable(this);
+        return;
+      }
       ProduceBatch batch = next(loop.nanoTime());
       if (batch == null) {
         return;
@@ -124,6 +134,7 @@ final class PartitionSender {
       leaveGonePartition();
       return null;
     }
+    int room = settings.maxInFlight();
     for (ProduceBatch batch : inFlight) {
       if (!batch.isSent()) {
         if (nowNanos - notBeforeNanos < 0) {
@@ -131,10 +142,11 @@ final class PartitionSender {
           return null;
         }
         return batch;
+      } else if (--room == 0 || (batch.isTentative() && !settings.idempotent())) {
+        return null;
       }
     }
-    if (inFlight.size() >= settings.maxInFlight()
-        || (sequences.isRenumbering() && !inFlight.isEmpty())) {
+    if (sequences.isRenumbering() && !inFlight.isEmpty()) {
       return null;
     }
     if (settings.idempotent() && !sequences.claim()) {
@@ -148,8 +160,7 @@ final class PartitionSender {
       checkAgainSoon(nowNanos);
       return null;
     }
-    ProduceBatch batch =
-        queue.take(nowNanos, sender.isHurried() || (inFlight.isEmpty() && queue.sendsWhenIdle()));
+    ProduceBatch batch = queue.take(nowNanos, neededHaste(nowNanos));
     if (batch != null) {
       hasSent = true;
       lastSentNanos = nowNanos;
@@ -157,6 +168,36 @@ final class PartitionSender {
       inFlight.add(batch);
     }
     return batch;
+  }
+
+  /**
+   * The haste that lets the open batch leave now. While the broker is behind, another small batch
+   * would only add to its work, so the batch collects records until those before it are answered.
+   */
+  private Haste neededHaste(long nowNanos) {
+    ProduceBatch oldest = inFlight.peek();
+    if (sender.isHurried() || (oldest == null && queue.sendsWhenIdle())) {
+      return Haste.LINGERS;
+    }
+    if (oldest == null || !queue.isAdaptive()) {
+      return Haste.READY;
+    }
+    boolean isBehind = wasLate || route.roundTrips().isLate(nowNanos - oldest.sentNanos());
+    return isBehind || awaitsGap(nowNanos) ? Haste.AWAITED : Haste.READY;
+  }
+
+  /**
+   * Whether a batch waits so that those to a distant broker are spread evenly. Otherwise a few
+   * records would use up the batches in flight, and the next would wait for most of a round trip.
+   */
+  private boolean awaitsGap(long nowNanos) {
+    long gapNanos = route.roundTrips().gapNanos(settings.maxInFlight());
+    long dueNanos = lastSentNanos + gapNanos;
+    if (inFlight.size() < 2 || gapNanos < MIN_GAP_NANOS || nowNanos - dueNanos >= 0) {
+      return false;
+    }
+    pumpOnceAt(dueNanos);
+    return true;
   }
 
   private static boolean isStale(@Nullable ProduceBatch batch) {
@@ -266,9 +307,13 @@ final class PartitionSender {
   }
 
   private void pumpWhenRetryIsDue() {
-    if (pumpRequestedNanos != notBeforeNanos) {
-      pumpRequestedNanos = notBeforeNanos;
-      sender.pumpAt(this, notBeforeNanos);
+    pumpOnceAt(notBeforeNanos);
+  }
+
+  private void pumpOnceAt(long nanos) {
+    if (pumpRequestedNanos != nanos) {
+      pumpRequestedNanos = nanos;
+      sender.pumpAt(this, nanos);
     }
   }
 
@@ -291,7 +336,7 @@ final class PartitionSender {
     if (batch.attempts() > 0) {
       sender.connection().metrics().retries.incrementAndGet();
     }
-    batch.onSent(sender.send(route, this, batch), inFlight.peek() != batch);
+    batch.onSent(sender.send(route, this, batch), inFlight.peek() != batch, loop.nanoTime());
     sender.routes().onUsed(leader);
     if (settings.acks() == Acks.NONE) {
       onWritten(batch, RecordMetadata.UNKNOWN_OFFSET, -1);
@@ -301,6 +346,10 @@ final class PartitionSender {
   /** The broker has the batch. */
   void onWritten(ProduceBatch batch, long baseOffset, long logAppendTimeMs) {
     if (inFlight.remove(batch)) {
+      long nowNanos = loop.nanoTime();
+      route.roundTrips().add(nowNanos - batch.sentNanos());
+      wasLate = route.roundTrips().isLate(nowNanos - batch.sentNanos());
+      queue.growth().onWritten(batch.uncompressedBytes(), nowNanos);
       releaseMemory(batch);
       lastRefusal = null;
       sender.connection().metrics().sent.addAndGet(batch.recordCount());
@@ -333,6 +382,8 @@ final class PartitionSender {
       startOver(List.copyOf(inFlight));
     } else if (mayLeave(code)) {
       batch.onRetry(failure, false);
+    } else if (mayHalve(batch, code)) {
+      halve(batch, code);
     } else if (mayRetry(batch, code)) {
       batch.onRetry(failure, unknown);
       waitBeforeRetry(batch, code);
@@ -340,6 +391,29 @@ final class PartitionSender {
       giveUp(batch, failure, unknown);
     }
     sender.pumpAt(this, loop.nanoTime());
+  }
+
+  /** A bad record fails its whole batch, but no more records than {@code batch.size} holds. */
+  private boolean mayHalve(ProduceBatch batch, ErrorCode code) {
+    return batch.recordCount() > 1
+        && switch (code) {
+          case MESSAGE_TOO_LARGE -> settings.idempotent() || batch.isTentative();
+          case INVALID_RECORD, INVALID_TIMESTAMP -> batch.isGrown();
+          default -> false;
+        };
+  }
+
+  /** Replaces a refused batch with its halves. */
+  private void halve(ProduceBatch batch, ErrorCode code) {
+    if (code == ErrorCode.MESSAGE_TOO_LARGE) {
+      queue.growth().onTooLarge(batch.uncompressedBytes());
+    }
+    List<ProduceBatch> halves = batch.halve(queue.limits().batchBytes());
+    halves.forEach(half -> memory.reserveAnyway(half.reservedBytes()));
+    releaseMemory(batch);
+    List<ProduceBatch> before = List.copyOf(inFlight);
+    inFlight.clear();
+    before.forEach(each -> inFlight.addAll(each == batch ? halves : List.of(each)));
   }
 
   private void waitBeforeRetry(ProduceBatch batch, ErrorCode code) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +37,13 @@ final class ProduceBatch {
   private final int partition;
   private final int partitionCount;
   private final CompressionType compression;
-  private final byte[] memory;
   private final RecordBatchBuilder builder;
-  private final long reservedBytes;
   private final long createdNanos;
+  private byte[] memory;
+  private long reservedBytes;
+  private long uncompressedBoundBytes = OVERHEAD_BYTES;
+  private boolean isGrown;
+  private boolean isHalf;
 
   @SuppressWarnings({"unchecked", "rawtypes"}) // an array of a generic type
   private Completable<RecordMetadata>[] waiting = new Completable[FIRST_CAPACITY];
@@ -51,12 +55,14 @@ final class ProduceBatch {
   /** The records that name their partition; null for none. */
   private @Nullable BitSet named;
 
+  private @Nullable ProducerIdentity identity;
   private int baseSequence = BatchHeader.NO_SEQUENCE;
   private int attempts;
   private boolean sent;
   private boolean wasSentBehind;
   private boolean outcomeUnknown;
   private long requestId;
+  private long sentNanos;
   private @Nullable StreamException lastFailure;
   private @Nullable Runnable whenDone;
 
@@ -81,18 +87,51 @@ final class ProduceBatch {
     this.createdNanos = createdNanos;
   }
 
-  /** Adds a record if the batch stays within the bound with it, or is empty. */
-  boolean tryAppend(
+  /** An upper bound for the size after one more record. */
+  long sizeWithBytes(long sizeBound) {
+    return builder.sizeBytes() + sizeBound;
+  }
+
+  /** An upper bound for the size before compression. */
+  int uncompressedBytes() {
+    return (int) (compression == CompressionType.NONE ? sizeWithBytes(0) : uncompressedBoundBytes);
+  }
+
+  /** Notes that the batch takes a record beyond {@code batch.size}. */
+  void onGrown() {
+    isGrown = true;
+  }
+
+  boolean isGrown() {
+    return isGrown;
+  }
+
+  /** Whether the producer has chosen its size, and divides it if that was too large. */
+  boolean isTentative() {
+    return isGrown || isHalf;
+  }
+
+  /** Extends the batch's memory to this size; the caller has reserved the difference. */
+  void extend(long toBytes, BufferMemory from) {
+    reservedBytes = toBytes;
+    // A codec's output grows by itself.
+    if (compression == CompressionType.NONE) {
+      byte[] larger = from.takeArray((int) toBytes);
+      builder.moveTo(larger);
+      from.giveArray(memory);
+      memory = larger;
+    }
+  }
+
+  /** Adds a record, which takes at most {@code sizeBound} bytes. */
+  void append(
       ProducerRecord record,
+      long sizeBound,
       long timestampMs,
-      int limitBytes,
       @Nullable Completable<RecordMetadata> whoWaits) {
     int count = builder.recordCount();
-    if (count > 0
-        && builder.sizeWithBytes(record.key(), record.value(), record.headers()) > limitBytes) {
-      return false;
-    }
     builder.append(timestampMs, record.key(), record.value(), record.headers());
+    uncompressedBoundBytes += sizeBound;
     if (count == waiting.length) {
       waiting = Arrays.copyOf(waiting, 2 * count);
       timestamps = Arrays.copyOf(timestamps, 2 * count);
@@ -103,16 +142,10 @@ final class ProduceBatch {
       named = named == null ? new BitSet() : named;
       named.set(count);
     }
-    return true;
   }
 
   int recordCount() {
     return builder.recordCount();
-  }
-
-  /** Whether the batch has reached this size. */
-  boolean isFull(int limitBytes) {
-    return builder.sizeBytes() >= limitBytes;
   }
 
   int partition() {
@@ -141,32 +174,64 @@ final class ProduceBatch {
       byPartition.computeIfAbsent(target, first -> new ArrayList<>()).add(i);
     }
     List<ProduceBatch> pieces = new ArrayList<>();
-    AtomicInteger open = new AtomicInteger(byPartition.size());
     byPartition.forEach(
-        (target, indexes) -> {
-          long sizeBytes =
-              OVERHEAD_BYTES
-                  + indexes.stream().map(records::get).mapToLong(ProduceBatch::sizeBound).sum();
-          ProduceBatch piece =
-              new ProduceBatch(
-                  topic,
-                  target,
-                  partitionCount == 0 ? 0 : count,
-                  compression,
-                  new byte[(int) sizeBytes],
-                  sizeBytes,
-                  createdNanos);
-          indexes.forEach(
-              i -> piece.tryAppend(records.get(i), timestamps[i], Integer.MAX_VALUE, waiting[i]));
-          piece.whenDone(
-              () -> {
-                if (open.decrementAndGet() == 0) {
-                  finish();
-                }
-              });
-          pieces.add(piece);
-        });
+        (target, indexes) ->
+            pieces.add(piece(target, partitionCount == 0 ? 0 : count, records, indexes)));
+    finishAfter(pieces);
     return pieces;
+  }
+
+  /**
+   * Moves the records of a refused batch into two batches. They keep their sequence numbers, so the
+   * broker takes none of them twice. This batch is done when both are.
+   *
+   * @param batchBytes a half above this size counts as grown, if this batch does
+   */
+  List<ProduceBatch> halve(int batchBytes) {
+    List<ProducerRecord> records = readRecords();
+    List<Integer> indexes = IntStream.range(0, records.size()).boxed().toList();
+    int middle = indexes.size() / 2;
+    List<ProduceBatch> halves =
+        List.of(
+            piece(partition, partitionCount, records, indexes.subList(0, middle)),
+            piece(partition, partitionCount, records, indexes.subList(middle, indexes.size())));
+    if (identity != null) {
+      halves.get(0).sequence(identity, baseSequence);
+      halves.get(1).sequence(identity, BatchHeader.sequenceAfter(baseSequence, middle));
+    }
+    for (ProduceBatch half : halves) {
+      half.isHalf = true;
+      half.isGrown = isGrown && half.sizeWithBytes(0) > batchBytes;
+      half.outcomeUnknown = outcomeUnknown;
+    }
+    finishAfter(halves);
+    return halves;
+  }
+
+  private ProduceBatch piece(
+      int target, int count, List<ProducerRecord> records, List<Integer> indexes) {
+    long sizeBytes =
+        OVERHEAD_BYTES
+            + indexes.stream().map(records::get).mapToLong(ProduceBatch::sizeBound).sum();
+    ProduceBatch piece =
+        new ProduceBatch(
+            topic, target, count, compression, new byte[(int) sizeBytes], sizeBytes, createdNanos);
+    indexes.forEach(
+        i -> piece.append(records.get(i), sizeBound(records.get(i)), timestamps[i], waiting[i]));
+    piece.isGrown = isGrown;
+    return piece;
+  }
+
+  private void finishAfter(List<ProduceBatch> pieces) {
+    AtomicInteger open = new AtomicInteger(pieces.size());
+    for (ProduceBatch piece : pieces) {
+      piece.whenDone(
+          () -> {
+            if (open.decrementAndGet() == 0) {
+              finish();
+            }
+          });
+    }
   }
 
   /** Copies of the records, since a reader of a compressed batch reuses its buffer. */
@@ -207,6 +272,7 @@ final class ProduceBatch {
    * them.
    */
   void sequence(ProducerIdentity identity, int firstSequence) {
+    this.identity = identity;
     baseSequence = firstSequence;
     if (bytes == null) {
       builder.producer(identity.id(), identity.epoch(), firstSequence);
@@ -234,11 +300,17 @@ final class ProduceBatch {
     return memory;
   }
 
-  void onSent(long ofRequest, boolean isBehind) {
+  void onSent(long ofRequest, boolean isBehind, long nowNanos) {
+    sentNanos = nowNanos;
     attempts++;
     sent = true;
     wasSentBehind = isBehind;
     requestId = ofRequest;
+  }
+
+  /** The time of the last attempt. */
+  long sentNanos() {
+    return sentNanos;
   }
 
   /** Whether an earlier batch was still unacknowledged when this one was last sent. */

@@ -85,9 +85,10 @@ public final class Producer {
     this.settings = settings;
     this.loop = loop;
     this.interception = new Interception(settings, "");
-    BatchLimits limits = BatchLimits.of(settings);
     this.memory =
-        new BufferMemory(settings.get(ProducerSettings.BUFFER_MEMORY), limits.arrayBytes());
+        new BufferMemory(
+            settings.get(ProducerSettings.BUFFER_MEMORY),
+            BatchLimits.of(settings).maxMemoryBytes());
     JitteredBackoff retryBackoff = JitteredBackoff.ofRetries(settings, random);
     this.sender =
         new RecordSender(

@@ -21,12 +21,15 @@ public final class ProducerSettings {
                   + " it.");
   public static final Setting<Integer> BATCH_SIZE =
       Setting.integer("batch.size", 16_384, 0, Integer.MAX_VALUE - 1_024)
-          .doc("Maximum size in bytes of a partition's batch; 0 disables batching.");
+          .doc(
+              "Maximum size in bytes of a partition's batch; 0 disables batching."
+                  + " Unless this is set, a batch that cannot be sent yet grows up to 256 KiB.");
   public static final Setting<Integer> LINGER_MS =
       Setting.integer("linger.ms", 5, 0, Integer.MAX_VALUE)
           .doc(
               "How long a batch waits for more records while it is not full. Unless this is set,"
-                  + " it waits only while its topic gets a steady stream, and no thread waits for a BlockingProducer's future.");
+                  + " it waits only while its topic gets a steady stream or the broker is behind,"
+                  + " and no thread waits for a BlockingProducer's future.");
   public static final Setting<CompressionType> COMPRESSION_TYPE =
       Setting.choice("compression.type", CompressionType.NONE)
           .doc("The compression codec for batches.");

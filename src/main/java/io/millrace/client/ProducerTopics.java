@@ -98,9 +98,9 @@ final class ProducerTopics {
 
   /** The most memory that a record may need. */
   long memoryFor(ProducerRecord record) {
-    return Math.max(
-        Math.max(limits.arrayBytes(), TopicQueues.MIN_LOCATED_BYTES),
-        ProduceBatch.sizeBound(record) + ProduceBatch.OVERHEAD_BYTES);
+    long aloneBytes = ProduceBatch.sizeBound(record) + ProduceBatch.OVERHEAD_BYTES;
+    long usualBytes = Math.max(limits.maxMemoryBytes(), TopicQueues.MIN_LOCATED_BYTES);
+    return Math.max(usualBytes, aloneBytes);
   }
 
   private TopicQueues queuesOf(String topic) {
@@ -124,8 +124,12 @@ final class ProducerTopics {
     topics.keySet().forEach(directory::want);
   }
 
-  /** The topic exists and has these partitions. */
-  void onTopic(String topic, String topicId, int partitions, boolean hasKeyIndex) {
+  /**
+   * The topic exists and has these partitions.
+   *
+   * @param shown its settings, as far as they were given and this user may see them
+   */
+  void onTopic(String topic, String topicId, int partitions, Map<String, String> shown) {
     TopicQueues queues = topics.get(topic);
     if (queues == null || partitions == 0) {
       return;
@@ -145,6 +149,10 @@ final class ProducerTopics {
       senders.add(newSender(topic, partition, family));
     }
     senders.subList(0, partitions).forEach(PartitionSender::onPartitionFound);
+    String limit = shown.get("max.message.bytes");
+    int limitBytes = limit == null ? Integer.MAX_VALUE : Integer.parseInt(limit.strip());
+    senders.forEach(each -> each.queue().growth().onTopicLimit(limitBytes));
+    boolean hasKeyIndex = Boolean.parseBoolean(shown.getOrDefault("key.index.enable", "").strip());
     Known now = new Known(topicId, family, hasKeyIndex && partitions > 1);
     known.put(topic, now);
     if (now.needsKeyLookup() && partitioner != Partitioners.BY_KEY) {

@@ -16,10 +16,13 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +59,7 @@ final class RecordSender implements Connection.Listener {
   private final AtomicBoolean passScheduled = new AtomicBoolean();
   private volatile boolean timerArmed;
   private final ArrayDeque<PartitionSender> pumps = new ArrayDeque<>();
+  private final Set<PartitionSender> blocked = new LinkedHashSet<>();
   private boolean hasTimer;
   private int hurries;
   private boolean closed;
@@ -160,13 +164,17 @@ final class RecordSender implements Connection.Listener {
     for (AdaptiveLinger linger = unserved.poll(); linger != null; linger = unserved.poll()) {
       linger.serve();
     }
+    servePumps();
     serveReady();
     serveLingering();
+    connection.flush();
+    routes.flush();
+  }
+
+  private void servePumps() {
     for (PartitionSender sender = pumps.poll(); sender != null; sender = pumps.poll()) {
       sender.pump();
     }
-    connection.flush();
-    routes.flush();
   }
 
   private void serveReady() {
@@ -328,7 +336,16 @@ final class RecordSender implements Connection.Listener {
 
   @Override
   public void onWritable() {
-    pumpAll();
+    List<PartitionSender> waiting = new ArrayList<>(blocked);
+    blocked.clear();
+    Collections.reverse(waiting);
+    waiting.forEach(pumps::addFirst);
+    schedulePass();
+  }
+
+  /** Pumps a partition when a socket takes data again, before those that have waited less. */
+  void awaitWritable(PartitionSender sender) {
+    blocked.add(sender);
   }
 
   /** Fails the batches that are older than {@code delivery.timeout.ms}. */

@@ -86,7 +86,7 @@ abstract class SendFuture<T> extends CompletableFuture<T> {
         ProduceBatch in = batch;
         PartitionQueue of = queue;
         if (in != null && of != null) {
-          of.hurry(in);
+          of.hurry(in, PartitionQueue.Haste.AWAITED);
         }
       }
     }

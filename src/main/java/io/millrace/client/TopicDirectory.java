@@ -100,8 +100,7 @@ final class TopicDirectory {
                 topic.getName(),
                 topic.getTopicId(),
                 topic.getPartitions().size(),
-                Boolean.parseBoolean(
-                    topic.getSettings().getOrDefault("key.index.enable", "").strip())));
+                topic.getSettings()));
     again(wanted.isEmpty());
   }
 

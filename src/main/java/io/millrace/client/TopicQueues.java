@@ -172,7 +172,9 @@ final class TopicQueues {
     int at = filling;
     if (at >= 0 && at < known.size()) {
       Appended appended = known.get(at).append(known.size(), record, sizeBound, whoWaits, Begin.NO);
-      if (appended != Appended.NO_BATCH) {
+      if (appended == Appended.NO_MEMORY && mayBegin == Begin.ALWAYS) {
+        return known.get(at).append(known.size(), record, sizeBound, whoWaits, mayBegin);
+      } else if (appended != Appended.NO_BATCH) {
         return appended;
       }
     }

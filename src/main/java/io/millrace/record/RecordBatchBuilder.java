@@ -64,6 +64,15 @@ public final class RecordBatchBuilder implements AutoCloseable {
         compression, new RecordOutput(compression, memory, memory.length));
   }
 
+  /**
+   * Continues an uncompressed batch in larger memory, which the caller lends as for {@link #in}.
+   * The memory before is no longer used.
+   */
+  public void moveTo(byte[] memory) {
+    requireOpen();
+    output.moveTo(memory);
+  }
+
   /** Sets the idempotent producer of the batch; any time before {@link #build()}. */
   public RecordBatchBuilder producer(long id, short epoch, int firstSequence) {
     this.producerId = id;

@@ -67,6 +67,12 @@ final class RecordOutput implements AutoCloseable {
     return bytes;
   }
 
+  /** Continues in another array, which has room for all that was written to the present one. */
+  void moveTo(byte[] memory) {
+    System.arraycopy(bytes, 0, memory, 0, at);
+    bytes = memory;
+  }
+
   int position() {
     return at;
   }

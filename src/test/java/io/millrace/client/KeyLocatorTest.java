@@ -75,6 +75,8 @@ class KeyLocatorTest {
 
     // then
     assertThat(broker.received(LocateKeys.class)).isEmpty();
-    assertThat(producer.bufferedBytes()).as("the memory of a batch").isGreaterThanOrEqualTo(16_384);
+    assertThat(producer.bufferedBytes())
+        .as("the memory of a batch")
+        .isEqualTo(ArrayPool.sizeFor(1));
   }
 }

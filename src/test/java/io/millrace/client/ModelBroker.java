@@ -52,6 +52,11 @@ final class ModelBroker implements Wire.Opener {
   private boolean down;
   private boolean refusesIds;
   private int ackDelayMs = -1;
+  private int maxBatchBytes = Integer.MAX_VALUE;
+  private int batchesPerMs = Integer.MAX_VALUE;
+  private int tooLarge;
+  private String invalidValue;
+  private Map<String, String> shownSettings = Map.of();
   private final List<Refusal> refusals = new ArrayList<>();
 
   private record Refusal(ErrorCode code, int delayMs) {}
@@ -83,6 +88,30 @@ final class ModelBroker implements Wire.Opener {
   /** Acknowledges each batch after this time, in place of a random one. */
   void acknowledgeAfter(int delayMs) {
     ackDelayMs = delayMs;
+  }
+
+  /** Refuses larger batches, as max.message.bytes does. */
+  void limitBatches(int bytes) {
+    maxBatchBytes = bytes;
+  }
+
+  /** The number of batches that {@link #limitBatches} has refused. */
+  int tooLarge() {
+    return tooLarge;
+  }
+
+  /** Refuses each uncompressed batch with this text, as a schema does. */
+  void refuseValue(String value) {
+    invalidValue = value;
+  }
+
+  void showSettings(Map<String, String> ofTopics) {
+    shownSettings = ofTopics;
+  }
+
+  /** Makes a socket unwritable while so many messages are under way. */
+  void takeBatchesPerMs(int count) {
+    batchesPerMs = count;
   }
 
   void faults(Faults chances) {
@@ -210,7 +239,11 @@ final class ModelBroker implements Wire.Opener {
 
     private void arrive() {
       if (!closed && !underWay.isEmpty()) {
+        boolean wasFull = !isWritable();
         underWay.remove(0).run();
+        if (wasFull) {
+          events.onWritable();
+        }
       }
     }
 
@@ -248,6 +281,15 @@ final class ModelBroker implements Wire.Opener {
       int delayMs = ackDelayMs < 0 ? random.nextInt(8) : ackDelayMs;
       if (partition >= topics.get(topic).size()) {
         answer(id, failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), delayMs, acks);
+      } else if (batch.remaining() > maxBatchBytes) {
+        tooLarge++;
+        answer(id, failure(ErrorCode.MESSAGE_TOO_LARGE), delayMs, acks);
+      } else if (invalidValue != null
+          && StandardCharsets.ISO_8859_1
+              .decode(batch.duplicate())
+              .toString()
+              .contains(invalidValue)) {
+        answer(id, failure(ErrorCode.INVALID_RECORD), delayMs, acks);
       } else if (!refusals.isEmpty()) {
         Refusal refusal = refusals.remove(0);
         answer(id, failure(refusal.code()), refusal.delayMs(), acks);
@@ -321,7 +363,7 @@ final class ModelBroker implements Wire.Opener {
 
     @Override
     public boolean isWritable() {
-      return true;
+      return underWay.size() < batchesPerMs;
     }
 
     @Override
@@ -359,7 +401,7 @@ final class ModelBroker implements Wire.Opener {
         partitions.add(new PartitionDescription(i, 0, 0, List.of(0), List.of(0)));
       }
       String id = laterIds.getOrDefault(name, "AAAAAAAAAAAAAAAAAAAAAA");
-      found.add(new TopicDescription(name, id, error, partitions, Map.of()));
+      found.add(new TopicDescription(name, id, error, partitions, shownSettings));
     }
     return new MetadataReply(request.getRequestId(), "model", found);
   }

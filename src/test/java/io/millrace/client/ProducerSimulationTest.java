@@ -49,9 +49,20 @@ class ProducerSimulationTest {
   }
 
   @Test
+  void shouldDeliverEveryRecordOfBatchesThatAreTooLarge() {
+    for (long seed = 1; seed <= SEEDS / 3; seed++) {
+      Run run = new Run(seed, new Faults(0.05, 0.05, 0.03, 0, 0.1), "all", 120_000, true);
+      run.play();
+      run.assertEveryPromise();
+      assertThat(run.broker.tooLarge()).as("seed %s", seed).isPositive();
+      assertThat(run.failed).as("seed %s", seed).isEmpty();
+    }
+  }
+
+  @Test
   void shouldTellEverybodyWithoutIdempotence() {
     for (long seed = 1; seed <= SEEDS / 3; seed++) {
-      Run run = new Run(seed, new Faults(0.05, 0.05, 0.05, 0.02, 0), "1", 120_000);
+      Run run = new Run(seed, new Faults(0.05, 0.05, 0.05, 0.02, 0), "1", 120_000, false);
       run.play();
       run.assertEverybodyTold();
       run.assertAcknowledgedIsThere();
@@ -61,14 +72,9 @@ class ProducerSimulationTest {
 
   private static void simulate(Faults faults, String acks, int deliveryTimeoutMs) {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Run run = new Run(seed, faults, acks, deliveryTimeoutMs);
+      Run run = new Run(seed, faults, acks, deliveryTimeoutMs, /* grows= */ seed % 5 == 0);
       run.play();
-      run.assertEverybodyTold();
-      run.assertAcknowledgedIsThere();
-      run.assertNothingTwice();
-      run.assertOrderKept();
-      run.assertFailedIsAbsent();
-      run.assertMemoryGivenBack();
+      run.assertEveryPromise();
     }
   }
 
@@ -82,12 +88,17 @@ class ProducerSimulationTest {
     private final ModelCluster cluster;
     private final Faults faults;
     private final int partitions;
+    private final String padding;
     private final List<List<String>> sent = new ArrayList<>();
     private final Map<String, RecordMetadata> acknowledged = new HashMap<>();
     private final Map<String, Throwable> failed = new HashMap<>();
     private int told;
 
-    private Run(long seed, Faults faults, String acks, int deliveryTimeoutMs) {
+    /**
+     * @param grows whether batches grow, beyond what the broker accepts
+     */
+    private Run(long seed, Faults faults, String acks, int deliveryTimeoutMs, boolean grows) {
+      this.padding = grows ? "x".repeat(2_000) : "";
       this.seed = seed;
       this.random = new Random(seed);
       this.faults = faults;
@@ -118,6 +129,10 @@ class ProducerSimulationTest {
                   "100",
                   "delivery.timeout.ms",
                   Integer.toString(deliveryTimeoutMs)));
+      if (grows) {
+        settings.remove("batch.size");
+        broker.limitBatches(5_000 + random.nextInt(10_000));
+      }
       if (seed % 3 == 0) {
         settings.remove("linger.ms");
       }
@@ -136,7 +151,7 @@ class ProducerSimulationTest {
       }
       broker.faults(faults);
       for (int i = 0; i < RECORDS; i++) {
-        send(random.nextInt(partitions), "r" + i);
+        send(random.nextInt(partitions), "r" + i + padding);
         if (random.nextInt(4) == 0) {
           loop.runFor(random.nextInt(4));
         }
@@ -179,6 +194,15 @@ class ProducerSimulationTest {
               failed.put(value, failure);
             }
           });
+    }
+
+    private void assertEveryPromise() {
+      assertEverybodyTold();
+      assertAcknowledgedIsThere();
+      assertNothingTwice();
+      assertOrderKept();
+      assertFailedIsAbsent();
+      assertMemoryGivenBack();
     }
 
     private void assertEverybodyTold() {
