@@ -75,6 +75,13 @@ groups:
           summary: "{{ $value }} partitions are under-replicated"
           description: "A node is down or lagging. 'millrace cluster nodes' shows which."
           runbook_url: http://localhost:8080/docs/operate/troubleshooting.html#the-cluster-is-unhealthy
+      - alert: MillraceHungDisk
+        expr: millrace_disk_wait_seconds > 30
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} does not respond"
+          description: "Writes that need it wait, unless other nodes have replaced this one. Check its volume, and 'millrace why'."
+          runbook_url: http://localhost:8080/docs/operate/recovery.html#a-hung-or-slow-disk
       - alert: MillraceSlowDisk
         expr: histogram_quantile(0.99, sum by (job, namespace, instance, le) (rate(millrace_log_flush_delay_seconds_bucket[5m]))) > 5
         for: 10m

@@ -98,6 +98,18 @@ tests:
           - {labels: '{alertname="MillraceDiskLow", instance="2"}', value: 1}
           - {labels: '{alertname="MillraceDiskFull", instance="3"}', value: 1}
 
+  - name: a disk hangs, and another has a long fsync
+    interval: 1m
+    input_series:
+      - *running
+      - {series: 'millrace_disk_wait_seconds{instance="1"}', values: 8x6}
+      - {series: 'millrace_disk_wait_seconds{instance="2"}', values: 0x5 45}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="MillraceHungDisk", instance="2"}', value: 1}
+
   - name: writes are slow, and fetches wait for records
     interval: 1m
     input_series:

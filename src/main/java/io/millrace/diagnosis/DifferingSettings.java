@@ -5,12 +5,13 @@ import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ClusterSettings;
-import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.RemoteSettings;
+import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingScope;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
@@ -34,7 +35,7 @@ import java.util.stream.Stream;
  * since nodes differ during a rolling restart. They show no values, which need another permission.
  */
 public final class DifferingSettings {
-  private static final List<Setting<?>> OF_ALL =
+  private static final List<Setting<?>> OF_START =
       List.of(
           SecuritySettings.SECURITY_MODE,
           SecuritySettings.SUPER_USERS,
@@ -49,11 +50,15 @@ public final class DifferingSettings {
           SecuritySettings.AUDIT_ENABLE,
           ListenerSettings.TLS_CLIENT_AUTH,
           RemoteSettings.STORAGE_URL,
-          ClusterSettings.CLUSTER_NAME,
-          ServerSettings.AUTO_CREATE_TOPICS_ENABLE,
-          ServerSettings.DELETE_TOPIC_ENABLE,
-          ServerSettings.NUM_PARTITIONS,
-          ControllerSettings.DEFAULT_REPLICATION_FACTOR);
+          ClusterSettings.CLUSTER_NAME);
+
+  /** Those of the start, and all that can be set only for the whole cluster. */
+  private static final List<Setting<?>> OF_ALL =
+      Stream.concat(
+              OF_START.stream(),
+              BrokerSettings.all().stream().filter(DifferingSettings::isOfCluster))
+          .distinct()
+          .toList();
 
   /** The settings that only nodes with an HTTP listener use, besides the allowed hosts. */
   private static final List<Setting<?>> OF_HTTP =
@@ -77,6 +82,11 @@ public final class DifferingSettings {
 
   private DifferingSettings(ClusterImage image) {
     this.image = image;
+  }
+
+  /** Leaves out retention: its longest value applies, and {@link RetentionProblems} tells so. */
+  private static boolean isOfCluster(Setting<?> setting) {
+    return setting.scope() == SettingScope.CLUSTER && !RetentionSettings.includes(setting);
   }
 
   private static <T> Map<NodeId, T> byNode() {

@@ -69,6 +69,7 @@ public record Problem(
     CERTIFICATE_INVALID("a node's certificate is not valid", "nodes' certificates are not valid"),
     CANNOT_JOIN(
         "a certificate keeps a node from joining", "nodes cannot join because of certificates"),
+    DISK_HUNG("a disk hangs", "disks hang"),
     NODE_AWAY("a node is down", "nodes are down"),
     SINGLE_LOG_ELECTION(
         "a leader was elected from a single log", "leaders were elected from a single log"),
@@ -153,6 +154,7 @@ public record Problem(
     GROUP_MISSED_RECORDS("a group missed records", "groups missed records"),
     NO_MEMBERS("a group has no members", "groups have no members"),
     NO_WORKERS("a queue has no workers", "queues have no workers"),
+    DISK_SLOW("a disk is slow", "disks are slow"),
     SETTINGS_DIFFER("a node's settings differ", "nodes' settings differ"),
     ADVERTISED_ADDRESS("an advertised address may be wrong", "advertised addresses may be wrong"),
     FEW_PARTITIONS("a busy topic has too few partitions", "busy topics have too few partitions"),
@@ -198,6 +200,7 @@ public record Problem(
               || this == UNCONFIRMED_RECORDS
               || this == NO_BACKUP
               || this == UNRESTORED_BACKUP
+              || this == DISK_SLOW
               || this == SETTINGS_DIFFER
               || this == ADVERTISED_ADDRESS
               || this == FEW_PARTITIONS

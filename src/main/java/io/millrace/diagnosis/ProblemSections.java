@@ -54,6 +54,7 @@ public final class ProblemSections {
               Kind.RECORDS_MISSED,
               Kind.GROUP_MISSED_RECORDS),
           at("operate/recovery.html#a-full-disk", Kind.DISK_FULL),
+          at("operate/recovery.html#a-hung-or-slow-disk", Kind.DISK_HUNG, Kind.DISK_SLOW),
           at("operate/recovery.html#a-node-is-down", Kind.NODE_AWAY),
           at("operate/recovery.html#corrupt-partitions", Kind.RECORDS_LOST),
           at("operate/recovery.html#loss-of-quorum", Kind.NO_CONTROLLER),

@@ -51,6 +51,12 @@ public interface MetadataLog {
    */
   CompletionStage<Void> changeMembers(LogMembers members);
 
+  /**
+   * Ends this node's leadership without waiting for its disk, and asks another voter to take over.
+   * A log without other members ignores it.
+   */
+  default void resign() {}
+
   /** Sets the only listener and calls it at once with the present state. */
   void subscribe(Listener listener);
 

@@ -21,4 +21,9 @@ public interface Lease {
   default long lapsedMs() {
     return 0;
   }
+
+  /** Whether the node knows that it is fenced, even if its shards have not applied that yet. */
+  default boolean isRevoked() {
+    return false;
+  }
 }

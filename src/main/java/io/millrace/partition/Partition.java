@@ -297,6 +297,16 @@ public final class Partition {
     }
   }
 
+  /**
+   * Answers the waiting writes if this node is fenced. The image that ends its leadership can be
+   * queued behind one that waits for a hung disk, and producers would wait as long.
+   */
+  public void failWritesIfFenced() {
+    if (environment.lease().isRevoked()) {
+      acknowledgements.failAll("this broker was fenced before the write was committed");
+    }
+  }
+
   private void stopRole(String reason) {
     role.stop();
     flush.endDeferral();

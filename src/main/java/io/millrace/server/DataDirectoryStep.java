@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.log.Disk;
+import io.millrace.log.WatchedDisk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.directory.TrashLimits;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,7 @@ final class DataDirectoryStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryStep.class);
 
   private final NodeDisk place;
+  private final WatchedDisk volume;
   private final long reserveBytes;
   private final int journalBytes;
   private final TrashLimits trashLimits;
@@ -39,11 +42,15 @@ final class DataDirectoryStep implements StartStep {
   private @Nullable StoredPartitions partitions;
   private boolean allClosed;
 
-  DataDirectoryStep(SettingValues settings) {
+  /**
+   * @param volumes returns the disk that has a data directory
+   */
+  DataDirectoryStep(SettingValues settings, Function<Path, Disk> volumes) {
     this.reserveBytes = settings.get(LogSettings.LOG_RESERVE_BYTES);
     this.journalBytes = settings.get(LogSettings.LOG_WRITE_JOURNAL_BYTES);
     this.trashLimits = TrashLimits.of(settings);
     this.place = NodeDisk.local(Path.of(settings.get(ServerSettings.DATA_DIR)));
+    this.volume = new WatchedDisk(volumes.apply(place.path()), TimeSource.SYSTEM);
   }
 
   @Override
@@ -53,7 +60,7 @@ final class DataDirectoryStep implements StartStep {
 
   @Override
   public void start() throws IOException {
-    directory = DataDirectory.open(place.disk(), place.path(), new LocalMachine());
+    directory = DataDirectory.open(volume, place.path(), new LocalMachine());
     SpareSpace spare = directory.spareSpace();
     directory.trash().configure(trashLimits, TimeSource.SYSTEM);
     NodeDisk reclaiming =
@@ -84,6 +91,11 @@ final class DataDirectoryStep implements StartStep {
 
   Disk disk() {
     return directory().disk();
+  }
+
+  /** The disk below all layers of the directory. */
+  WatchedDisk volume() {
+    return volume;
   }
 
   /** Whether the disk takes names that differ in case for the same, as on macOS. */

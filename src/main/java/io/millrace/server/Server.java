@@ -5,6 +5,7 @@ import io.millrace.bus.client.CommandClient;
 import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.report.ComparisonReport;
+import io.millrace.bus.report.DiskProbeReport;
 import io.millrace.bus.report.ErasureReport;
 import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.LinkReport;
@@ -16,6 +17,7 @@ import io.millrace.bus.report.UndoReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.BackupStatus;
 import io.millrace.diagnosis.ControllerProblems;
+import io.millrace.diagnosis.DiskLatencyProblems;
 import io.millrace.diagnosis.DownloadNotes;
 import io.millrace.diagnosis.ErasureProblems;
 import io.millrace.diagnosis.EventLog;
@@ -43,6 +45,8 @@ import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.endpoint.tcp.TcpEndpoint;
+import io.millrace.log.Disk;
+import io.millrace.log.NioDisk;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StateMemory;
@@ -60,6 +64,7 @@ import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaValidation;
 import io.millrace.verticle.NodeReportVerticle;
 import io.millrace.verticle.backup.StoreStatuses;
+import io.millrace.verticle.controller.DiskHealth;
 import io.millrace.verticle.coordinator.NodeEnvironment;
 import io.millrace.verticle.diagnosis.DiagnosisEnvironment;
 import io.millrace.verticle.diagnosis.NodeDiagnosis;
@@ -130,13 +135,17 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final long createdNanos = System.nanoTime();
   private long readyMs;
 
-  private Server(SettingValues settings, Map<String, String> origins, ListedUsers users) {
+  private Server(
+      SettingValues settings,
+      Map<String, String> origins,
+      ListedUsers users,
+      Function<Path, Disk> volumes) {
     this.origins = origins;
     this.settings = settings;
     MemoryPlan plan = MemoryPlan.ofProcess(settings, PlatformDependent.maxDirectMemory());
     this.memory = plan.newStateMemory();
     BusLimits limits = BusLimits.of(settings);
-    this.data = new DataDirectoryStep(settings);
+    this.data = new DataDirectoryStep(settings, volumes);
     this.journal = new JournalStep(settings, data);
     this.loops = new VertxStep(settings, plan, data);
     JoinStep joining = new JoinStep(settings, origins, data, loops, limits, this::image);
@@ -158,17 +167,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             links.mirrors(),
             new ShareEnvironment(memory, this::clients),
             store);
-    this.metadata =
-        new MetadataStep(
-            settings,
-            data,
-            loops,
-            joining,
-            metadataLog,
-            shards,
-            limits,
-            memory,
-            this::metadataFailed);
+    this.metadata = metadataStep(joining, shards, limits);
     this.clients = new EventLoopClients(settings, metadataLog, shards, metadata, limits);
     this.access =
         new AccessStep(settings, users, data, journal, loops, metadata, clients, this::nodeId);
@@ -198,6 +197,11 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             settings,
             () -> endpoints.http(Listener.SCHEMA_REGISTRY));
     this.sequence = new StartSequence(steps(joining, shards, limits));
+  }
+
+  private MetadataStep metadataStep(JoinStep joining, ShardsStep shards, BusLimits limits) {
+    return new MetadataStep(
+        settings, data, loops, joining, metadataLog, shards, limits, memory, this::metadataFailed);
   }
 
   private List<BrokerEndpoint> ownListeners() {
@@ -272,7 +276,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     configuration.warnings().forEach(LOG::warn);
     Preloading.begin(configuration.settings());
     Server server =
-        new Server(configuration.settings(), configuration.origins(), configuration.users());
+        new Server(
+            configuration.settings(), configuration.origins(), configuration.users(), NioDisk::at);
     ConsoleLogging.useQueue();
     Runtime.getRuntime().addShutdownHook(new Thread(ConsoleLogging::flush, "flush-log"));
     try {
@@ -294,7 +299,15 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   }
 
   static Server open(SettingValues settings, Map<String, String> origins, ListedUsers users) {
-    Server server = new Server(settings, origins, users);
+    return open(settings, origins, users, NioDisk::at);
+  }
+
+  static Server open(
+      SettingValues settings,
+      Map<String, String> origins,
+      ListedUsers users,
+      Function<Path, Disk> volumes) {
+    Server server = new Server(settings, origins, users, volumes);
     server.startParts();
     server.toReady();
     return server;
@@ -457,7 +470,12 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         any ->
             loops.vertx().executeBlocking(() -> StoreReport.of(stores.status()).toJson(), false));
     reports.put(StartReport.NAME, any -> Future.succeededFuture(startReport().toJson()));
+    reports.put(DiskProbeReport.NAME, about -> Future.succeededFuture(probeReport(about).toJson()));
     return reports;
+  }
+
+  private DiskProbeReport probeReport(String about) {
+    return new DiskProbeReport(metadata.diskHealth().answer(DiskProbeReport.hangIn(about)));
   }
 
   private NodeErasureReports erasureReports() {
@@ -489,6 +507,12 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new ControllerProblems(metadataLog.self(), metadata::decisionFailures));
     sources.add(new SingleLogProblems(metadata::singleLogElections));
     sources.add(new UnreportedDisks(metadataLog.self(), metadata::overdueDiskReports));
+    DiskHealth disk = metadata.diskHealth();
+    sources.add(
+        image ->
+            new DiskLatencyProblems(
+                    metadataLog.self(), disk.latency(), disk.isQuick(), disk.hangs())
+                .problems(image, TimeSource.SYSTEM.wallClockMs()));
     sources.add(new SlowNetwork(metadataLog.self(), loops::replicationFrom));
     sources.add(
         image ->

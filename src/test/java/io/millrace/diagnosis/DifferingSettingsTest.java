@@ -44,6 +44,10 @@ class DifferingSettingsTest {
         "http.allowed.origins | https://secret.org | https://secret.org | | 3",
         "http.trusted.proxies | | 10.0.0.9 | 10.0.0.9 | 1",
         "remote.storage.url | s3://secret | s3://other | s3://secret | 2",
+        "topic.defaults.flush.mode | ack | async | ack | 2",
+        "topic.defaults.min.insync.replicas | 1 | | | 1",
+        "topic.defaults.max.message.bytes | | | 2000000 | 3",
+        "max.partitions | | | 500 | 3",
         "security.mode | enforce | enforce | report | 3",
         "http.allowed.hosts | n1,secret.org | n2,secret.org | n3 | 3",
         "http.allowed.hosts | a.org,secret.org | b.org | c.org,secret.org | 2"
@@ -77,6 +81,7 @@ class DifferingSettingsTest {
         "http.trusted.proxies | 10.0.0.8,10.0.0.9 | 10.0.0.9,10.0.0.8 | 10.0.0.8,10.0.0.9",
         "super.users | User:a;User:b | User:b; User:a | User:a;User:b",
         "security.mode | open | | open",
+        "topic.defaults.retention.ms | 1000 | 2000 | 2000",
         "broker.rack | a | b | c",
         "setting.of.a.later.release | a | b |"
       })

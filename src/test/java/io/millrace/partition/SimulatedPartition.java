@@ -99,6 +99,11 @@ public final class SimulatedPartition {
     /** Has something done on this node after a while, if it lives still. */
     void later(long fromMs, long toMs, Runnable what);
 
+    /** Runs this when an fsync that begins now has ended. */
+    default void sync(Runnable whenDone) {
+      later(0, 30, whenDone);
+    }
+
     /** Brings something to the replica on another node, if the network does. */
     void send(NodeId to, Consumer<SimulatedPartition> onArrival);
 
@@ -367,7 +372,7 @@ public final class SimulatedPartition {
   public void flush() {
     if (partition.isFlushDue()) {
       LogTask<Long> task = partition.beginFlush(TailSink.NONE);
-      node.later(0, 30, () -> partition.onFlushed(run(task)));
+      node.sync(() -> partition.onFlushed(run(task)));
     }
   }
 

@@ -1,6 +1,8 @@
 package io.millrace.testing;
 
 import io.millrace.endpoint.Listener;
+import io.millrace.log.Disk;
+import io.millrace.log.NioDisk;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.EmbeddedServers;
 import io.millrace.server.Server;
@@ -37,6 +39,7 @@ public final class TestNodes implements AutoCloseable {
   private final IntFunction<Map<String, String>> given;
   private final List<Integer> ports;
   private final Map<Integer, Start> starts = new ConcurrentHashMap<>();
+  private Function<Path, Disk> disks = NioDisk::at;
 
   /** Chooses the ports, and starts no node. */
   public TestNodes(Path folder, int size, IntFunction<Map<String, String>> settingsOfNode) {
@@ -44,6 +47,11 @@ public final class TestNodes implements AutoCloseable {
     this.size = size;
     this.given = settingsOfNode;
     this.ports = FreePorts.next(size * PORTS.size());
+  }
+
+  /** Sets the disks of the nodes that start from now on, by their data directories. */
+  public void useDisks(Function<Path, Disk> ofDirectory) {
+    disks = ofDirectory;
   }
 
   /** Starts so many nodes, and waits until all are ready. */
@@ -133,7 +141,7 @@ public final class TestNodes implements AutoCloseable {
     Runnable open =
         () -> {
           try {
-            server.complete(EmbeddedServers.open(BrokerSettings.of(settings)));
+            server.complete(EmbeddedServers.open(BrokerSettings.of(settings), disks));
           } catch (RuntimeException | Error e) {
             server.completeExceptionally(e);
           }

@@ -399,6 +399,12 @@ public final class ProblemAdmin {
         }
       }
     }
+    // A node with a hung disk sends no heartbeats, but it is not down.
+    for (Entry problem : List.copyOf(byId.values())) {
+      if (problem.kind() == Kind.DISK_HUNG) {
+        byId.remove(Kind.NODE_AWAY.idPrefix() + problem.subject());
+      }
+    }
     return new ArrayList<>(byId.values());
   }
 
@@ -463,6 +469,7 @@ public final class ProblemAdmin {
                 ? "Ready, there is no topic to show yet"
                 : counts.containsKey(Kind.NODE_UNKNOWN)
                         || counts.containsKey(Kind.NO_LEASE)
+                        || counts.containsKey(Kind.DISK_HUNG)
                         || counts.containsKey(Kind.DECISION_FAILED)
                         || counts.containsKey(Kind.FAILOVER_UNFINISHED)
                     ? "Every partition has a leader"

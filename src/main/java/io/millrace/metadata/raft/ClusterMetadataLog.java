@@ -474,6 +474,11 @@ public final class ClusterMetadataLog implements MetadataLog {
   }
 
   @Override
+  public void resign() {
+    log().resign();
+  }
+
+  @Override
   public CompletionStage<Void> close() {
     if (ended == null) {
       ended = new StreamException(ErrorCode.SHUTTING_DOWN);

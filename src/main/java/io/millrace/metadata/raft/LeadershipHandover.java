@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The last act of a leader that stops: it asks another voter to take over, so that the group has a
- * leader again at once and not only when the others miss this one.
+ * The last act of a leader that stops or resigns: it asks another voter to take over, so that the
+ * group has a leader again at once and not only when the others miss this one.
  *
  * <p>Threading: the thread of Raft.
  */

@@ -67,11 +67,17 @@ final class OwnerInbox implements RaftEvents {
 
   @Override
   public void onDeposed() {
-    run(
-        () -> {
-          leadsTerm = 0;
-          notifyListener(MetadataLog.Listener::onDeposed);
-        });
+    run(this::depose);
+  }
+
+  /** Ends the leadership at once, even while the Raft thread is blocked; false if there is none. */
+  boolean depose() {
+    if (leadsTerm == 0) {
+      return false;
+    }
+    leadsTerm = 0;
+    notifyListener(MetadataLog.Listener::onDeposed);
+    return true;
   }
 
   @Override

@@ -286,6 +286,14 @@ public final class RaftMetadataLog implements MetadataLog {
   }
 
   @Override
+  public void resign() {
+    if (ended == null && inbox.depose()) {
+      LOGGER.info("this node resigns as leader of the metadata log");
+      replica.resign();
+    }
+  }
+
+  @Override
   public void subscribe(Listener listener) {
     listener.onFounders(config.initialMembers().voters());
     inbox.subscribe(listener);

@@ -186,6 +186,11 @@ final class RaftReplica {
     return diskFullPause.isFull();
   }
 
+  /** Hands over leadership, or steps down if nobody takes it. Thread-safe. */
+  void resign() {
+    loop.submit(() -> handover.run(() -> loop.submit(electionWatchdog::stepDown)));
+  }
+
   /**
    * Hands over leadership, stops the node and closes the files, then calls back on the Raft thread.
    */

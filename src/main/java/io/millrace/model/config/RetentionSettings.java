@@ -62,6 +62,11 @@ public final class RetentionSettings {
     return one < 0 || other < 0 ? -1 : Math.max(one, other);
   }
 
+  /** Whether this broker setting is one of them. */
+  public static boolean includes(Setting<?> setting) {
+    return ALL.stream().anyMatch(kind -> kind.name().equals(setting.name()));
+  }
+
   /** The values of a broker with these given settings, whether they are among them or not. */
   public static Map<String, String> of(Map<String, String> given) {
     Map<String, String> values = new HashMap<>();

@@ -24,6 +24,7 @@ final class BrokerLease implements Lease {
   private volatile long heldUntilNanos;
 
   private volatile boolean wasHeld;
+  private volatile boolean isFenced;
 
   private record Grant(boolean given, long untilNanos, long imageVersion) {}
 
@@ -43,6 +44,16 @@ final class BrokerLease implements Lease {
   @Override
   public long lapsedMs() {
     return Math.max(0, (time.monotonicNanos() - heldUntilNanos) / NANOS_PER_MS);
+  }
+
+  @Override
+  public boolean isRevoked() {
+    return isFenced && !isValid();
+  }
+
+  /** Called for each committed image, with whether this node is fenced in it. */
+  void onCommitted(boolean fenced) {
+    isFenced = fenced;
   }
 
   /** Extends the lease after a heartbeat was answered. */

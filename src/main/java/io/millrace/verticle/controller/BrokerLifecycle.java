@@ -68,6 +68,7 @@ final class BrokerLifecycle {
   private ClusterImage appliedImage = ClusterImage.empty();
   private boolean wantsToStop;
   private boolean isHeld;
+  private boolean withholdsHeartbeats;
   private long lastAnsweredNanos;
   private long sessionNanos;
   private Map<PartitionId, ReplicaPosition> positionsToReport = Map.of();
@@ -121,6 +122,14 @@ final class BrokerLifecycle {
     isHeld = false;
     onHeartbeatDue();
     return active();
+  }
+
+  /** Stops the heartbeats, so that this node is fenced, or resumes them at once. */
+  void withholdHeartbeats(boolean withholds) {
+    withholdsHeartbeats = withholds;
+    if (!withholds) {
+      onHeartbeatDue();
+    }
   }
 
   /** Fails the start; false if it is over. */
@@ -296,6 +305,9 @@ final class BrokerLifecycle {
   }
 
   private void sendHeartbeat() {
+    if (withholdsHeartbeats && !wantsToStop) {
+      return;
+    }
     long sentAt = time.monotonicNanos();
     long life = incarnation;
     heartbeat(life)

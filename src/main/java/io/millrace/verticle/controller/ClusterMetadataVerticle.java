@@ -3,12 +3,15 @@ package io.millrace.verticle.controller;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.Ticks;
 import io.millrace.bus.TypedBus;
+import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.ImagePublisher;
 import io.millrace.bus.client.RemoteControllerClient;
 import io.millrace.bus.client.ReplicaStartClient;
+import io.millrace.bus.report.DiskProbeReport;
 import io.millrace.metadata.BrokerSupervisor;
 import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
+import io.millrace.model.DiskHang;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.RetentionSettings;
@@ -22,6 +25,7 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.MovingReplicas;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.replication.IsrProposal;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.WriteDrain;
@@ -71,6 +75,8 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   private volatile Supplier<List<SingleLogElection>> singleLogs = List::of;
   private volatile Supplier<List<NodeId>> overdueDisks = List::of;
   private volatile DiskReporter.@Nullable Source disk;
+  private volatile @Nullable DiskHealth diskHealth;
+  private @Nullable HungDiskGuard diskGuard;
   private Runnable diskTick = () -> {};
   private long maintenanceDueNanos;
   private volatile boolean holdsLeadership;
@@ -172,6 +178,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
                 environment.settings().get(ServerSettings.METADATA_PENDING_MAX))
             .listen(environment.bus()));
     startDiskBalancing(driver, service, controller);
+    startDiskGuard(self, broker, opened);
     ticks = Ticks.every(vertx, environment.time(), TICK_MS, () -> tick(driver, supervisor));
     startHeartbeats(broker);
     driver.start();
@@ -208,6 +215,42 @@ public final class ClusterMetadataVerticle extends VerticleBase {
           reporter.tick();
           planning.tick();
         };
+  }
+
+  /** Has the node replaced while its disk hangs; call this before the deployment. */
+  public void guardDisk(DiskHealth health) {
+    diskHealth = health;
+  }
+
+  private void startDiskGuard(NodeId self, BrokerLifecycle broker, LoopBus opened) {
+    DiskHealth health = diskHealth;
+    if (health == null) {
+      return;
+    }
+    BusNodeReportClient nodes = new BusNodeReportClient(opened, self, () -> committed);
+    diskGuard =
+        new HungDiskGuard(
+            self,
+            health,
+            new HungDiskGuard.Cluster() {
+              @Override
+              public Future<Boolean> ask(NodeId node, DiskHang hang) {
+                return DiskProbeReport.ask(nodes, node, hang).map(DiskProbeReport::isQuick);
+              }
+
+              @Override
+              public void withholdHeartbeats(boolean withholds) {
+                broker.withholdHeartbeats(withholds);
+              }
+
+              @Override
+              public void resign() {
+                environment.log().resign();
+              }
+            },
+            NodeSettings.of(environment.settings(), () -> self, () -> committed),
+            () -> committed,
+            environment.time());
   }
 
   /** Keeps the node fenced until {@link #lead}; call this before the deployment. */
@@ -284,6 +327,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
 
   private void onCommitted(ClusterImage image, ImagePublications publications) {
     committed = image;
+    lease.onCommitted(image.isFenced(environment.membership().nodeId()));
     BrokerSupervisor supervisor = brokerSupervisor;
     if (supervisor != null) {
       supervisor.onImage(image, environment.time().monotonicNanos());
@@ -336,6 +380,9 @@ public final class ClusterMetadataVerticle extends VerticleBase {
 
   private void tick(ControllerDriver driver, BrokerSupervisor supervisor) {
     long now = environment.time().monotonicNanos();
+    if (diskGuard != null) {
+      diskGuard.tick();
+    }
     driver.retryTermStart();
     createClusterIfNeeded(driver);
     supervisor.tick(now).forEach(broker -> probe(broker, supervisor));

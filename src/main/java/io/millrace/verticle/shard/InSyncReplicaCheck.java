@@ -83,6 +83,7 @@ final class InSyncReplicaCheck implements ShardListener {
     round.tick(
         hosted -> {
           PartitionReplication replication = hosted.partition().replication();
+          hosted.partition().failWritesIfFenced();
           storeMissedDeletion(hosted);
           if (replication.leadsFromGivenStart() && !hosted.isStartStored()) {
             // The metadata forgets that start once the other replicas are in sync.

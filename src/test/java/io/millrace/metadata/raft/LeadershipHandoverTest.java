@@ -76,6 +76,36 @@ class LeadershipHandoverTest {
     assertThat(history.violations()).isEmpty();
   }
 
+  @Test
+  void shouldLeadAtOnceWhenALeaderWithAHungDiskResigns() throws IOException {
+    // given
+    List<SimulatedMember> members = start(3);
+    SimulatedMember hung = leader(members);
+    hung.slowDisk(() -> 60_000);
+
+    // when
+    hung.log().resign();
+
+    // then
+    assertThat(hung.leads()).isFalse();
+    assertThat(time.runUntil(() -> members.stream().anyMatch(SimulatedMember::leads), AT_ONCE_MS))
+        .isTrue();
+    assertThat(history.violations()).isEmpty();
+  }
+
+  @Test
+  void shouldLeadAgainIfNobodyTakesOver() throws IOException {
+    // given
+    SimulatedMember sole = start(1).get(0);
+    long term = sole.term();
+
+    // when
+    sole.log().resign();
+
+    // then
+    assertThat(time.runUntil(() -> sole.leads() && sole.term() > term, ELECTED_MS)).isTrue();
+  }
+
   /** A successor whose election fails raises its term with every attempt, without a pre-vote. */
   @Test
   void shouldElectTheLongerLogBesideAVoterWithALaterTerm() throws IOException {

@@ -8,6 +8,7 @@ import io.millrace.metadata.MetadataState;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
+import io.millrace.model.DiskHang;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -21,8 +22,10 @@ import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
+import io.millrace.model.image.QuorumImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionReply;
@@ -45,8 +48,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +71,7 @@ final class ClusterNode {
           Comparator.comparing((PartitionId id) -> id.topicId().toString())
               .thenComparing(PartitionId::partition));
   private final Map<PartitionId, SimulatedKeys> keys = new HashMap<>();
+  private final HangingDisk hangingDisk;
   private @Nullable Life current;
   private int lives;
   private long pausedUntilNanos;
@@ -75,6 +81,12 @@ final class ClusterNode {
   ClusterNode(ClusterWorld world, NodeId self) {
     this.world = world;
     this.self = self;
+    this.hangingDisk = new HangingDisk(world.time());
+  }
+
+  /** The timing of its fsyncs, in a world with hung disks. */
+  HangingDisk hangingDisk() {
+    return hangingDisk;
   }
 
   NodeId self() {
@@ -285,9 +297,10 @@ final class ClusterNode {
   }
 
   /** From a start to an end. */
-  private final class Life implements SimulatedFetches.Node {
+  private final class Life implements SimulatedFetches.Node, HungDiskGuard.Cluster {
     private final int number;
     private final BrokerLease lease = new BrokerLease(world.time());
+    private final DiskHealth diskHealth = hangingDisk.newHealth();
     private final ControllerDriver driver;
     private final BrokerSupervisor supervisor;
     private final ControllerService service;
@@ -396,6 +409,48 @@ final class ClusterNode {
       if (fetches != null) {
         every(SimulatedFetches.TICK_MS, fetches::tick);
       }
+      if (world.hasHungDisks()) {
+        NodeSettings settings =
+            new NodeSettings(
+                world
+                    .settings()
+                    .with(Map.of("topic.defaults.flush.mode", world.ackMode() ? "ack" : "async")),
+                () -> committed);
+        every(
+            100,
+            new HungDiskGuard(self, diskHealth, this, settings, this::withVoters, world.time())
+                ::tick);
+      }
+    }
+
+    /** The committed image with the voters, which the model of the log does not record. */
+    private ClusterImage withVoters() {
+      Set<NodeId> voters =
+          committed.brokers().stream().map(BrokerImage::id).collect(Collectors.toSet());
+      return committed.withQuorum(new QuorumImage(committed.controller(), voters, Set.of()));
+    }
+
+    @Override
+    public Future<Boolean> ask(NodeId to, DiskHang hang) {
+      Promise<Boolean> answer = Promise.promise();
+      world.send(
+          self,
+          to,
+          () -> {
+            boolean isQuick = world.node(to).current.diskHealth.answer(hang);
+            world.send(to, self, () -> on(this, () -> answer.tryComplete(isQuick)));
+          });
+      return answer.future();
+    }
+
+    @Override
+    public void withholdHeartbeats(boolean withholds) {
+      broker.withholdHeartbeats(withholds);
+    }
+
+    @Override
+    public void resign() {
+      world.log().depose(self.value());
     }
 
     @Override
@@ -643,6 +698,15 @@ final class ClusterNode {
     @Override
     public void later(long fromMs, long toMs, Runnable what) {
       life.later(fromMs, toMs, what);
+    }
+
+    @Override
+    public void sync(Runnable whenDone) {
+      if (world.hasHungDisks()) {
+        hangingDisk.sync(() -> on(life, whenDone));
+      } else {
+        SimulatedPartition.Node.super.sync(whenDone);
+      }
     }
 
     @Override

@@ -72,7 +72,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   private final Random random;
   private final int minInSync;
   private final boolean ackMode;
-  private final long lagNanos;
+  private long lagNanos;
   private final Random images;
   private final boolean hasSlowImages;
   private final long[] digestsForMs = new long[NODES];
@@ -90,6 +90,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   private @Nullable ClusterCounter counter;
   private @Nullable ClusterTiers tiers;
   private @Nullable FetchFaults fetchFaults;
+  private boolean hasHungDisks;
   private int down;
   private boolean vulnerable;
   private boolean healing;
@@ -218,6 +219,26 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
     return fetchFaults;
   }
 
+  /** Lets disks hang, and gives the nodes their guards against that; before it runs. */
+  void addHungDisks() {
+    hasHungDisks = true;
+  }
+
+  boolean hasHungDisks() {
+    return hasHungDisks;
+  }
+
+  /** Runs until each partition has committed more records; false if that takes longer. */
+  boolean commitsEverywhereWithin(long ms) {
+    Map<ReplicationHistory, Long> before = new HashMap<>();
+    histories.values().forEach(history -> before.put(history, history.committedEnd()));
+    return time.runUntil(
+        () ->
+            before.entrySet().stream()
+                .allMatch(was -> was.getKey().committedEnd() > was.getValue()),
+        ms);
+  }
+
   long acknowledged() {
     return histories.values().stream().mapToLong(ReplicationHistory::acknowledgedCount).sum();
   }
@@ -300,6 +321,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
       List<ClusterNode> able =
           nodes.values().stream()
               .filter(node -> node.isUp() && !node.isPaused() && hasMajority(node))
+              .filter(node -> !node.hangingDisk().hangs())
               .toList();
       if (!able.isEmpty()) {
         log.elect(able.get(random.nextInt(able.size())).self().value());
@@ -375,6 +397,28 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   // The course
 
   void run() {
+    run(
+        () -> {
+          time.after(time.between(500, 3_000), this::nextFault);
+          time.run(FAULTS_MS * SimulatedTime.MS);
+        });
+  }
+
+  /**
+   * Runs with only these faults, which begin in a whole cluster and pass the time themselves.
+   * Followers may lag for as long as by default.
+   */
+  void runOnly(Runnable faults) {
+    lagNanos = 30_000 * SimulatedTime.MS;
+    run(
+        () -> {
+          heal();
+          runUntilWhole();
+          faults.run();
+        });
+  }
+
+  private void run(Runnable faults) {
     nodes.values().forEach(ClusterNode::start);
     every(100, this::keepLogLed);
     every(500, this::catchUp);
@@ -398,8 +442,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
       tiers.begin(topic, List.copyOf(nodes.values()), () -> healing);
     }
     every(50, this::readSomewhere);
-    time.after(time.between(500, 3_000), this::nextFault);
-    time.run(FAULTS_MS * SimulatedTime.MS);
+    faults.run();
     heal();
     runUntilWhole();
     producers.forEach(SimulatedProducer::stop);
@@ -475,7 +518,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
     }
   }
 
-  private boolean isWhole() {
+  boolean isWhole() {
     return down == 0
         && nodes.values().stream().noneMatch(ClusterNode::isPowerLost)
         && histories.keySet().stream().allMatch(id -> image(id).filter(this::isWhole).isPresent());
@@ -508,6 +551,12 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
       return;
     }
     vulnerable = false;
+    if (hasHungDisks && random.nextBoolean()) {
+      HangingDisk disk = any().hangingDisk();
+      disk.hang();
+      time.after(time.between(200, 9_000), disk::resume);
+      return;
+    }
     if (hasSlowImages && images.nextInt(4) == 0) {
       outliveSession();
       return;
@@ -792,6 +841,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
     network.heal();
     network.quality(0, 0, 5);
     nodes.values().forEach(ClusterNode::goOn);
+    nodes.values().forEach(node -> node.hangingDisk().resume());
   }
 
   private void finish() {
