@@ -202,9 +202,10 @@ final class HungDiskGuard {
     Predicate<NodeId> isHealthy =
         node -> {
           Answer answer = answers.get(node);
-          return answer != null && nowMs() - answer.heardMs() < ANSWER_KEPT_MS
-              ? answer.isQuick()
-              : isWriteBlocked && !images.get().isFenced(node);
+          if (answer != null && nowMs() - answer.heardMs() < ANSWER_KEPT_MS) {
+            return answer.isQuick();
+          }
+          return isWriteBlocked && !images.get().isFenced(node);
         };
     Replacement replacement = replacement();
     return replacement.hasQuorum(isHealthy)
