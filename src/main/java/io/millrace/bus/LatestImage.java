@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The newest metadata image that all shards of this node have applied.
+ * The newest metadata image that all shards of this node have applied. While the node is fenced for
+ * a hung disk, it can be newer than theirs.
  *
  * <p>Threading: set by the MetadataVerticle, read by any thread.
  */

@@ -75,7 +75,7 @@ class HungDiskIT {
 
         // then
         awaitAll(writes);
-        assertThat(controller(healthy)).isNotEqualTo(victim);
+        Await.until("the node knows its successor", () -> controller(nodes.http(victim)) != victim);
         Await.until("the diagnosis", () -> problems(healthy).contains("disk-hung:node " + victim));
         assertThat(problems(healthy)).doesNotContain("node-away:node " + victim);
       } finally {

@@ -54,7 +54,11 @@ public final class ImagePublisher {
     return Future.join(followed).onComplete(done -> show(image)).mapEmpty();
   }
 
-  private void show(ClusterImage image) {
+  /** Lets all of this node see an image, unless it has seen a later one. */
+  public void show(ClusterImage image) {
+    if (image.version() < latest.get().version()) {
+      return;
+    }
     latest.set(image);
     ReplyBatch news =
         new ReplyBatch(List.of(new MetadataReply.ImageChanged(LoopBus.UNASKED, image)));

@@ -132,6 +132,10 @@ final class BrokerLifecycle {
     }
   }
 
+  boolean withholdsHeartbeats() {
+    return withholdsHeartbeats;
+  }
+
   /** Fails the start; false if it is over. */
   boolean failStart(Throwable cause) {
     return active.tryFail(cause);

@@ -344,6 +344,10 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     BrokerLifecycle known = lifecycle;
     if (known != null && known.isRegisteredIn(committed)) {
       publications.committed(committed);
+      if (known.withholdsHeartbeats() && lease.isRevoked()) {
+        // The shards may wait for the hung disk, and clients ask this node for the new leaders.
+        publications.bypassShards();
+      }
     }
   }
 

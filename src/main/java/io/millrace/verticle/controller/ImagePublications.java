@@ -43,6 +43,13 @@ final class ImagePublications {
     publishNext();
   }
 
+  /** Shows the newest image to the rest of the node, although the shards have yet to apply it. */
+  void bypassShards() {
+    if (next != null) {
+      publisher.show(next);
+    }
+  }
+
   /**
    * Completes once the shards have applied all that is committed now and the whole node sees it.
    */
