@@ -19,9 +19,6 @@ topic.defaults.retention.ms: 7d
 # A limit on the size of each partition. Beyond it, the oldest records are deleted.
 #topic.defaults.retention.bytes: 10GiB
 
-# Acknowledge each write only after its fsync, so that it survives a power failure of all nodes.
-#topic.defaults.flush.mode: ack
-
 # ---- Ports ----
 
 # Kafka clients; HTTP, WebSocket and the console; the Java client and the command line.

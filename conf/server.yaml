@@ -21,7 +21,7 @@
 # Number of shards that the partitions are divided into; 0 for one per event loop. [int, 0 to 1024]
 #log.shards: 0
 
-# Number of threads for fsync, retention, deletes and other blocking work. [int, 1 to 256]
+# Number of threads for background fsyncs, retention, deletes and other blocking work. [int, 1 to 256]
 #background.threads: 4
 
 # Number of threads that open and recover partitions at start. [int, 1 to 256]
@@ -518,8 +518,8 @@
 # Size of the file 'reserve', whose space lets checkpoints and a start succeed on a full disk; 100 bytes per partition or more. [long, bytes, 0 to 1073741824]
 #log.reserve.bytes: 1048576
 
-# Size of the write-ahead log that lets partitions with flush.mode=ack share an fsync; created on first use. 0 to disable. [int, bytes, 0 to 1073741824]
-#log.write.journal.bytes: 134217728
+# Maximum size of the write-ahead log, which lets partitions share an fsync. It grows with the write rate. 0 to disable. [int, bytes, 0 to 1073741824]
+#log.write.journal.bytes: 1073741824
 
 # The queue.retention.ms that a topic with the default retention gets once a queue reads it; 0 for none. [long, ms, 0 or more; live]
 #queue.auto.retention.ms: 3888000000
@@ -992,8 +992,8 @@
 # Number of records after which a partition is fsynced before flush.ms; 1 means flush.mode=ack. [long, 1 or more; live]
 #topic.defaults.flush.messages: 9223372036854775807
 
-# Durability. ack: a write is acknowledged after its fsync (group commit); async: fsync runs in the background. [choice, one of async, ack; live]
-#topic.defaults.flush.mode: async
+# ack: fsync before acknowledging; async: fsync later. The default is async if flush.ms is set to 1000 or more, or flush.messages above 1. [choice, one of async, ack; live]
+#topic.defaults.flush.mode: ack
 
 # Minimum in-sync replicas for acks=all, capped at the replica count; auto: 2 with three or more replicas, otherwise 1. [int, auto, or 1 to 32767; live]
 #topic.defaults.min.insync.replicas: auto

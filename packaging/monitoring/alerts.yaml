@@ -88,7 +88,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync its logs"
-          description: Its disk is slow or overloaded. A power failure would lose the unsynced records on this node.
+          description: Its disk is slow or overloaded. Writes to this node wait for it, unless their topic has flush.mode=async.
           runbook_url: http://localhost:8080/docs/reference/recovery.html#disks
       - alert: MillraceUncleanablePartitions
         expr: sum by (job, namespace, instance) (millrace_log_cleaner_uncleanable_partitions) > 0

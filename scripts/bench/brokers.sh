@@ -157,7 +157,7 @@ node_data() { echo "$NODES_DIR/data-$1"; }
 # A node has a session of its own, and would outlive a script that is killed.
 node_command() { printf '%s\n' setpriv --pdeathsig KILL; }
 node_settings() {
-  [ "${flush:-async}" = async ] || echo topic.defaults.flush.mode=ack
+  echo "topic.defaults.flush.mode=${flush:-async}"
   [ -z "${tls:-}" ] || printf '%s\n' kafka.tls.enable=true "tls.certificate.file=$tls/certificate.pem" "tls.key.file=$tls/key.pem"
 }
 # shellcheck source=scripts/lib/nodes.sh

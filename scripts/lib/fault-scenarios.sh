@@ -353,10 +353,7 @@ fault_power_cut_one() {
 
 prepare_power_cut_all() {
   LIMIT_MS=25000
-  SETTINGS=(topic.defaults.flush.mode=ack)
-  RUN_OPTIONS=(--topic-config flush.mode=ack)
   local i
-  # A file of the journal is created only while 512 MiB are free.
   for i in $(seq 1 "$SIZE"); do loop_disk "$i" 1024; done
   without_writeback
 }

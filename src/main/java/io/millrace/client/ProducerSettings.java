@@ -17,7 +17,7 @@ public final class ProducerSettings {
       Setting.text("acks", "all")
           .doc(
               "The durability of a send: 0 completes when the record is written to the"
-                  + " socket, 1 when the leader has it, all (or -1) when every in-sync replica has"
+                  + " socket, 1 when the leader has stored it, all (or -1) when every in-sync replica has"
                   + " it.");
   public static final Setting<Integer> BATCH_SIZE =
       Setting.integer("batch.size", 16_384, 0, Integer.MAX_VALUE - 1_024)

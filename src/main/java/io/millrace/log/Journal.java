@@ -19,11 +19,13 @@ public interface Journal {
   /**
    * The whole batches at the end of a segment that are not durable yet; all before them is.
    *
+   * @param writer the log's own open file of the segment, which it may close after the flush
    * @param segment the base offset of the segment
    * @param copy fills a buffer with the bytes, unless they are no longer in memory
    */
   record Tail(
       Path file,
+      DiskFile writer,
       long segment,
       int position,
       int sizeBytes,
@@ -46,8 +48,11 @@ public interface Journal {
     void sync() throws IOException;
   }
 
-  /** Whether it has room. Does not block. */
-  boolean isReady();
+  /**
+   * The bytes for which it has room now, roughly. It takes further tails too, but syncs their
+   * segments. Does not block.
+   */
+  long roomBytes();
 
   /** Does not block. */
   Commit begin();

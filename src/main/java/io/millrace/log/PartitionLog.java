@@ -29,6 +29,11 @@ public interface PartitionLog {
   /** The offset below which all records are on stable storage. */
   long durableEndOffset();
 
+  /** The offset below which a recovery may trust the log: its records and epochs are stored. */
+  default long recoveryPoint() {
+    return durableEndOffset();
+  }
+
   /** The epoch of the newest batch, -1 in an empty log. */
   int latestEpoch();
 
@@ -128,15 +133,26 @@ public interface PartitionLog {
    */
   LogTask<Long> beginFlush();
 
-  /** The same, but a small tail goes to the sink, and is durable only once that is synced. */
+  /**
+   * The same, but a small tail goes to the sink, and is durable only once that is synced. It leaves
+   * the epochs that such a tail has begun to a later flush.
+   */
   default LogTask<Long> beginFlush(Journal.TailSink sink) {
     return beginFlush();
   }
 
-  /** Whether the next flush has only a tail to sync that suits the {@link Journal}. */
-  default boolean hasOnlySmallTail() {
+  /** The size of a tail that suits the {@link Journal}, if that is all to flush; otherwise 0. */
+  default int smallTailBytes() {
+    return 0;
+  }
+
+  /** Whether the {@link #recoveryPoint} waits for epochs that no flush has been asked to store. */
+  default boolean hasUnstoredEpochs() {
     return false;
   }
+
+  /** Makes a flush needed that stores those epochs. */
+  default void requireEpochs() {}
 
   /**
    * Whether a flush is needed: for records, or for files that retention, compaction or the next

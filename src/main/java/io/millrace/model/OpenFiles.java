@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class OpenFiles {
   private static final long FEW = 4_096;
 
-  /** A replica's active segment, also in the write-ahead log, and two files that are being read. */
+  /** A replica's active segment, one that is being synced, and two files that are being read. */
   private static final long FILES_PER_REPLICA = 4;
 
   private static final OpenFiles OF_PROCESS = new OpenFiles(readLimit());

@@ -1,6 +1,7 @@
 package io.millrace.partition;
 
 import io.millrace.log.PartitionLog;
+import io.millrace.model.config.FlushModes;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +43,7 @@ final class FlushState {
   }
 
   void configure(SettingValues settings) {
-    beforeAck = TopicSettings.flushesBeforeAck(settings);
+    beforeAck = FlushModes.flushesBeforeAck(settings);
     longestDelayNanos =
         Math.min(NEVER_NANOS, TimeUnit.MILLISECONDS.toNanos(settings.get(TopicSettings.FLUSH_MS)));
     mostRecords = settings.get(TopicSettings.FLUSH_MESSAGES);

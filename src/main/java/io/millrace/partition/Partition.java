@@ -12,6 +12,7 @@ import io.millrace.model.ClientCondition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.FlushModes;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
@@ -225,7 +226,7 @@ public final class Partition {
   }
 
   public PartitionLogs.Progress progress() {
-    return new PartitionLogs.Progress(log.durableEndOffset(), highWatermark(), log.startOffset());
+    return new PartitionLogs.Progress(log.recoveryPoint(), highWatermark(), log.startOffset());
   }
 
   /** The progress after the log was closed cleanly: every record is on stable storage. */
@@ -288,7 +289,9 @@ public final class Partition {
               .replica()
               .onSettings(
                   TopicSettings.minInSyncReplicas(settings, image.settledReplicas()),
-                  countsDurable());
+                  countsDurable(),
+                  // A follower whose default is async would delay each write until its next fsync.
+                  FlushModes.isAckGiven(settings));
       moved |= leading.follow(image);
       if (moved) {
         onHighWatermark(leading.replica());
@@ -340,7 +343,7 @@ public final class Partition {
 
   /** Called before the partition is closed or deleted: answers all that wait. */
   public void close() {
-    long safeEndOffset = offline.isPresent() ? log.durableEndOffset() : log.endOffset();
+    long safeEndOffset = offline.isPresent() ? log.recoveryPoint() : log.endOffset();
     closedProgress = new PartitionLogs.Progress(safeEndOffset, highWatermark(), log.startOffset());
     stopRole("the partition was closed before the batch was committed");
     isClosed = true;
@@ -575,8 +578,9 @@ public final class Partition {
 
   /** Starts an fsync; its outcome goes to {@link #onFlushed} or {@link #onFailed}. */
   public LogTask<Long> beginFlush(Journal.TailSink sink) {
+    boolean isAwaited = flush.isAwaited();
     flush.began();
-    return log.beginFlush(sink);
+    return isAwaited ? log.beginFlush(sink) : log.beginFlush();
   }
 
   public void onFlushed(long durableEndOffset) {

@@ -228,7 +228,7 @@ public interface PartitionLogs {
   /**
    * The progress of a partition: the offsets that a checkpoint stores.
    *
-   * @param durableEndOffset all records below it are on stable storage
+   * @param durableEndOffset all records below it are on stable storage, with their epochs
    */
   record Progress(long durableEndOffset, long highWatermark, long logStartOffset) {}
 }

@@ -31,6 +31,7 @@ public final class LeaderReplica {
   private int partitionEpoch;
   private boolean refused;
   private int minInSyncReplicas;
+  private boolean ownDurableCounts;
   private boolean durableCounts;
   private long endOffset;
   private long durableEndOffset;
@@ -99,6 +100,18 @@ public final class LeaderReplica {
 
   /** Applies changed topic settings. */
   public boolean onSettings(int newMinInSyncReplicas, boolean newDurableCounts) {
+    return onSettings(newMinInSyncReplicas, newDurableCounts, newDurableCounts);
+  }
+
+  /**
+   * The same, with a rule of the leader's own.
+   *
+   * @param newDurableCounts whether followers count only with their synced records; otherwise each
+   *     one {@link ReplicaFetch#asDurableOnly says} whether it does
+   */
+  public boolean onSettings(
+      int newMinInSyncReplicas, boolean newOwnDurableCounts, boolean newDurableCounts) {
+    ownDurableCounts = newOwnDurableCounts;
     minInSyncReplicas = newMinInSyncReplicas;
     durableCounts = newDurableCounts;
     return advance();
@@ -333,7 +346,7 @@ public final class LeaderReplica {
 
   private long countedEndOffset(NodeId replica) {
     if (replica.equals(self)) {
-      return durableCounts ? durableEndOffset : endOffset;
+      return ownDurableCounts ? durableEndOffset : endOffset;
     }
     FollowerPosition position = followers.position(replica);
     // A follower's position is unknown before its first fetch.

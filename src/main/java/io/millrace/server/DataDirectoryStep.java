@@ -14,12 +14,16 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.node.NodeDisk;
 import io.millrace.node.NodeFiles;
 import io.millrace.partition.storage.StoredPartitions;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +36,17 @@ import org.slf4j.LoggerFactory;
 final class DataDirectoryStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryStep.class);
 
+  /** The most segments that the write-ahead log syncs at once. */
+  private static final int SYNC_THREADS = 32;
+
+  private final ThreadPoolExecutor syncThreads =
+      new ThreadPoolExecutor(
+          SYNC_THREADS,
+          SYNC_THREADS,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(),
+          new DefaultThreadFactory("log-release", true));
   private final NodeDisk place;
   private final WatchedDisk volume;
   private final long reserveBytes;
@@ -60,7 +75,8 @@ final class DataDirectoryStep implements StartStep {
 
   @Override
   public void start() throws IOException {
-    directory = DataDirectory.open(volume, place.path(), new LocalMachine());
+    syncThreads.allowCoreThreadTimeOut(true);
+    directory = DataDirectory.open(volume, place.path(), new LocalMachine(), syncThreads);
     SpareSpace spare = directory.spareSpace();
     directory.trash().configure(trashLimits, TimeSource.SYSTEM);
     NodeDisk reclaiming =
@@ -131,6 +147,10 @@ final class DataDirectoryStep implements StartStep {
     if (!allClosed) {
       LOG.warn("not everything was closed: the next start checks the logs");
     }
-    partitions().close(allClosed);
+    try {
+      partitions().close(allClosed);
+    } finally {
+      syncThreads.shutdown();
+    }
   }
 }

@@ -59,7 +59,7 @@ final class MirrorFixture {
   int metadataVersion = Feature.latestVersion();
 
   MirrorFixture(Map<String, String> settings, Set<String> overridden) {
-    this.settings = TopicSettings.of(settings);
+    this.settings = TopicSettings.of(settings).with(Map.of("flush.mode", "async"));
     this.image =
         new MirrorImage(
             "east",
@@ -115,7 +115,7 @@ final class MirrorFixture {
   }
 
   void follow(Map<String, String> next) {
-    settings = TopicSettings.of(next);
+    settings = TopicSettings.of(next).with(Map.of("flush.mode", "async"));
     lead();
     mirror.follow(image);
   }

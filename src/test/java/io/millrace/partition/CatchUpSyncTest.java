@@ -162,7 +162,7 @@ class CatchUpSyncTest {
                   10,
                   TransactionVerifier.NOBODY),
               new PartitionLogs.OpenedLog(new InMemoryLog(), 0),
-              TopicSettings.of(settings));
+              TopicSettings.of(Map.of("flush.mode", "async")).with(settings));
       follow(1, List.of(LEADER));
     }
 

@@ -139,7 +139,7 @@ final class DistanceWorld {
               NAME,
               this,
               new SimulatedPartition.Disk(),
-              TopicSettings.of(Map.of("min.insync.replicas", "2")),
+              TopicSettings.of(Map.of("min.insync.replicas", "2", "flush.mode", "async")),
               history);
     }
 

@@ -63,7 +63,7 @@ final class IndexedReplica {
     this.node = node;
     this.log = log;
     this.time = time;
-    this.settings = TopicSettings.of(topicSettings);
+    this.settings = TopicSettings.of(topicSettings).with(Map.of("flush.mode", "async"));
     this.partition =
         new Partition(
             ID,

@@ -38,7 +38,8 @@ class MessageIdsTest {
   private static final NodeId OTHER = new NodeId(1);
   private static final long WINDOW_MS = 300_000;
   private static final SettingValues SETTINGS =
-      TopicSettings.of(Map.of("message.id.window.ms", Long.toString(WINDOW_MS)));
+      TopicSettings.of(
+          Map.of("message.id.window.ms", Long.toString(WINDOW_MS), "flush.mode", "async"));
 
   private final ManualTime time = new ManualTime();
   private final InMemoryLog log = new InMemoryLog();

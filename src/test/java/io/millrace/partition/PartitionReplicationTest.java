@@ -19,6 +19,7 @@ import io.millrace.model.Removal.Cut;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.record.BatchHeader;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionReplicationTest {
+  private static final SettingValues ASYNC = TopicSettings.of(Map.of("flush.mode", "async"));
   private static final NodeId SELF = new NodeId(0);
   private static final NodeId OTHER = new NodeId(1);
   private static final long LAG_NANOS = 30_000_000_000L;
@@ -64,7 +66,7 @@ class PartitionReplicationTest {
             10,
             TransactionVerifier.NOBODY),
         new PartitionLogs.OpenedLog(itsLog, 0),
-        TopicSettings.of(Map.of()));
+        ASYNC);
   }
 
   @Test
@@ -385,12 +387,12 @@ class PartitionReplicationTest {
             none,
             true,
             none),
-        TopicSettings.of(Map.of()));
+        ASYNC);
     if (isInSyncAgainFirst) {
       partition.follow(
           new PartitionImage(
               0, Optional.of(OTHER), 3, 10, List.of(SELF, OTHER), List.of(SELF, OTHER)),
-          TopicSettings.of(Map.of()));
+          ASYNC);
     }
 
     // when
@@ -521,7 +523,7 @@ class PartitionReplicationTest {
     partition.deleteRecords(3);
     InMemoryLog othersLog = new InMemoryLog();
     Partition other = partition(OTHER, othersLog);
-    other.follow(image(SELF, 1, List.of(SELF)), TopicSettings.of(Map.of()));
+    other.follow(image(SELF, 1, List.of(SELF)), ASYNC);
 
     // when
     replicateTo(other);
@@ -536,13 +538,13 @@ class PartitionReplicationTest {
   void shouldFollowALeaderThatHasDeletedAllThatItHas() throws IOException {
     // given
     Partition other = partition(OTHER, new InMemoryLog());
-    other.follow(image(SELF, 1, List.of(SELF)), TopicSettings.of(Map.of()));
+    other.follow(image(SELF, 1, List.of(SELF)), ASYNC);
     other.replication().onReplicaAnswer(answer(1, 0, 2), batchOf(2, 1));
     log.startOverAt(2, Cut.LEFT_BEHIND).run();
     follow(SELF, 3, List.of(SELF));
     partition.append(
         TestBatches.of(4), Acks.LEADER, AppendOrigin.CLIENT, Optional.empty(), answers::add);
-    other.follow(image(SELF, 3, List.of(SELF)), TopicSettings.of(Map.of()));
+    other.follow(image(SELF, 3, List.of(SELF)), ASYNC);
 
     // when
     replicateTo(other);
@@ -664,7 +666,7 @@ class PartitionReplicationTest {
             List.of(),
             false,
             List.of()),
-        TopicSettings.of(Map.of()));
+        ASYNC);
   }
 
   private void replicateTo(Partition other) throws IOException {
@@ -686,7 +688,7 @@ class PartitionReplicationTest {
   }
 
   private void follow(NodeId leader, int epoch, List<NodeId> inSync) {
-    partition.follow(image(leader, epoch, inSync), TopicSettings.of(Map.of()));
+    partition.follow(image(leader, epoch, inSync), ASYNC);
   }
 
   private PartitionImage image(NodeId leader, int epoch, List<NodeId> inSync) {

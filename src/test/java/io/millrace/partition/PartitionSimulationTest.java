@@ -223,7 +223,7 @@ class PartitionSimulationTest {
               ++partitionEpoch,
               List.of(SELF, OTHER),
               leads ? List.copyOf(inSync) : List.of(OTHER)),
-          TopicSettings.of(ackMode ? Map.of("flush.mode", "ack") : Map.of()));
+          TopicSettings.of(ackMode ? Map.of() : Map.of("flush.mode", "async")));
       if (!leads) {
         epoch++;
       }

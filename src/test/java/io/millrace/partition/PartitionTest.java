@@ -34,6 +34,7 @@ class PartitionTest {
   private static final NodeId SELF = new NodeId(0);
   private static final NodeId OTHER = new NodeId(1);
   private static final Map<String, String> ACK = Map.of("flush.mode", "ack");
+  private static final Map<String, String> ASYNC = Map.of("flush.mode", "async");
 
   private final InMemoryLog log = new InMemoryLog();
   private final ManualTime time = new ManualTime();
@@ -55,7 +56,7 @@ class PartitionTest {
   @Test
   void shouldCommitAtOnceAsTheOnlyReplica() {
     // given
-    lead(4, Map.of(), SELF);
+    lead(4, ASYNC, SELF);
 
     // when
     append(Acks.ALL, 5);
@@ -95,7 +96,7 @@ class PartitionTest {
   @CsvSource({"4,5,true", "4,4,false", "4,6,false", "3,5,false", "5,5,false"})
   void shouldAppendOnlyWhereTheLogIsExpectedToBe(int epoch, long endOffset, boolean appends) {
     // given
-    lead(4, Map.of(), SELF);
+    lead(4, ASYNC, SELF);
     append(Acks.ALL, 5);
     answers.clear();
 
@@ -117,7 +118,7 @@ class PartitionTest {
   @Test
   void shouldFlushInTheBackgroundOnceOverdue() {
     // given
-    lead(1, Map.of("flush.ms", "50"), SELF);
+    lead(1, Map.of("flush.ms", "50", "flush.mode", "async"), SELF);
     append(Acks.ALL, 1);
 
     // when
@@ -147,7 +148,7 @@ class PartitionTest {
   @Test
   void shouldFlushAtOnceWithoutAnyDelayAllowed() {
     // given
-    lead(1, Map.of("flush.ms", "0"), SELF);
+    lead(1, Map.of("flush.ms", "0", "flush.mode", "async"), SELF);
 
     // when
     append(Acks.ALL, 1);
@@ -216,7 +217,7 @@ class PartitionTest {
     // given
     partition.follow(
         new PartitionImage(0, Optional.of(SELF), 1, 1, List.of(SELF, OTHER), List.of(SELF)),
-        TopicSettings.of(Map.of("min.insync.replicas", "2")));
+        TopicSettings.of(Map.of("min.insync.replicas", "2", "flush.mode", "async")));
 
     // when
     append(Acks.ALL, 1);
@@ -232,7 +233,7 @@ class PartitionTest {
   @Test
   void shouldAskForNoMoreInSyncThanThereAreReplicas() {
     // given
-    lead(1, Map.of("min.insync.replicas", "2"), SELF);
+    lead(1, Map.of("min.insync.replicas", "2", "flush.mode", "async"), SELF);
 
     // when
     append(Acks.ALL, 1);
@@ -246,7 +247,7 @@ class PartitionTest {
   @Test
   void shouldHideWhatIsNotCommitted() {
     // given
-    lead(1, Map.of(), SELF, OTHER);
+    lead(1, ASYNC, SELF, OTHER);
 
     // when
     append(Acks.LEADER, 3);
@@ -254,7 +255,7 @@ class PartitionTest {
     // then
     assertThat(read(0).slice()).isEmpty();
     assertThat(partition.reader().latest(Isolation.UNCOMMITTED).offset()).isZero();
-    lead(1, Map.of(), SELF);
+    lead(1, ASYNC, SELF);
     assertThat(read(0).slice().orElseThrow().nextOffset()).isEqualTo(3);
     assertThat(partition.reader().latest(Isolation.UNCOMMITTED).offset()).isEqualTo(3);
   }
@@ -262,7 +263,7 @@ class PartitionTest {
   @Test
   void shouldNotKnowTheOutcomeWhenItStopsLeading() {
     // given
-    lead(1, Map.of(), SELF, OTHER);
+    lead(1, ASYNC, SELF, OTHER);
     append(Acks.ALL, 1);
 
     // when
@@ -278,7 +279,7 @@ class PartitionTest {
   @Test
   void shouldCompareLeaderEpochs() {
     // given
-    lead(5, Map.of(), SELF);
+    lead(5, ASYNC, SELF);
 
     // when // then
     assertThat(readIn(4).error()).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
@@ -312,7 +313,7 @@ class PartitionTest {
   @Test
   void shouldWakeAWatchOnceEnoughIsCommitted() {
     // given
-    lead(1, Map.of(), SELF);
+    lead(1, ASYNC, SELF);
     List<String> fired = new ArrayList<>();
     long batchBytes = TestBatches.of(1).remaining();
     new FetchWatch(2 * batchBytes, () -> fired.add("two"))
@@ -335,14 +336,14 @@ class PartitionTest {
   @Test
   void shouldWakeWatchesWhenRecordsOfAnEarlierEpochAreCommitted() {
     // given
-    lead(1, Map.of(), SELF, OTHER);
+    lead(1, ASYNC, SELF, OTHER);
     append(Acks.LEADER, 1);
-    lead(2, Map.of(), SELF, OTHER);
+    lead(2, ASYNC, SELF, OTHER);
     List<String> fired = new ArrayList<>();
     new FetchWatch(1, () -> fired.add("news")).watch(0, partition, Isolation.UNCOMMITTED);
 
     // when
-    lead(2, Map.of(), SELF);
+    lead(2, ASYNC, SELF);
 
     // then
     assertThat(fired).hasSize(1);
@@ -351,7 +352,7 @@ class PartitionTest {
   @Test
   void shouldSayWhereOffsetsAre() throws IOException {
     // given
-    lead(1, Map.of(), SELF);
+    lead(1, ASYNC, SELF);
     append(Acks.LEADER, 3);
     append(Acks.LEADER, 3);
 
@@ -376,7 +377,7 @@ class PartitionTest {
   void shouldLetAReaderStayWhoseEpochIsDeleted() throws IOException {
     // given
     log.startOverAt(5, Cut.LEFT_BEHIND).run();
-    lead(3, Map.of(), SELF);
+    lead(3, ASYNC, SELF);
     append(Acks.LEADER, 2);
 
     // when
@@ -392,12 +393,12 @@ class PartitionTest {
   @Test
   void shouldNotDeleteByOffsetWhatCompactionKeeps() {
     // given
-    lead(1, Map.of("cleanup.policy", "compact"), SELF);
+    lead(1, Map.of("cleanup.policy", "compact", "flush.mode", "async"), SELF);
     append(Acks.LEADER, 3);
 
     // when
     RecordDeletion refused = partition.deleteRecords(2);
-    lead(2, Map.of("cleanup.policy", "compact,delete"), SELF);
+    lead(2, Map.of("cleanup.policy", "compact,delete", "flush.mode", "async"), SELF);
     RecordDeletion done = partition.deleteRecords(2);
 
     // then
@@ -408,7 +409,7 @@ class PartitionTest {
   @Test
   void shouldNotDeleteAboveTheHighWatermark() {
     // given
-    lead(1, Map.of(), SELF, OTHER);
+    lead(1, ASYNC, SELF, OTHER);
     append(Acks.LEADER, 3);
 
     // when
@@ -423,7 +424,7 @@ class PartitionTest {
   @Test
   void shouldRefuseADamagedBatch() {
     // given
-    lead(1, Map.of(), SELF);
+    lead(1, ASYNC, SELF);
     var batch = TestBatches.of(1);
     batch.put(batch.limit() - 1, (byte) ~batch.get(batch.limit() - 1));
 

@@ -15,6 +15,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.record.ReadResult;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Transactions in a partition that this node leads alone: appends, markers, committed reads. */
 class PartitionTransactionTest {
+  private static final SettingValues ASYNC = TopicSettings.of(Map.of("flush.mode", "async"));
   private static final NodeId SELF = new NodeId(0);
   private static final long PRODUCER = 9;
 
@@ -42,10 +44,9 @@ class PartitionTransactionTest {
             new TopicPartition(new TopicName("flights"), 0),
             PartitionEnvironment.alone(SELF, new ManualTime(), 3),
             new PartitionLogs.OpenedLog(new InMemoryLog(), 0),
-            TopicSettings.of(Map.of()));
+            ASYNC);
     partition.follow(
-        new PartitionImage(0, Optional.of(SELF), 4, 1, List.of(SELF), List.of(SELF)),
-        TopicSettings.of(Map.of()));
+        new PartitionImage(0, Optional.of(SELF), 4, 1, List.of(SELF), List.of(SELF)), ASYNC);
   }
 
   private ErrorCode write(Acks acks, AppendOrigin origin, int sequence) {
@@ -183,8 +184,7 @@ class PartitionTransactionTest {
   void shouldTakeAMarkerWhileNoOtherBatchMayWait() {
     // given
     List<NodeId> both = List.of(SELF, new NodeId(1));
-    partition.follow(
-        new PartitionImage(0, Optional.of(SELF), 5, 2, both, both), TopicSettings.of(Map.of()));
+    partition.follow(new PartitionImage(0, Optional.of(SELF), 5, 2, both, both), ASYNC);
     for (int i = 0; i < 4; i++) {
       partition.append(
           TestBatches.of(1), Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), answers::add);

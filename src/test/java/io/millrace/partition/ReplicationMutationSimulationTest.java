@@ -40,7 +40,7 @@ class ReplicationMutationSimulationTest {
         new Mutant(
             "the fsync is left out",
             "partition/Partition",
-            "    return log.beginFlush(sink);",
+            "    return isAwaited ? log.beginFlush(sink) : log.beginFlush();",
             "    log.beginFlush(sink);\n    return log::endOffset;"),
         new Mutant(
             "a follower calls durable what it has written",
@@ -50,7 +50,7 @@ class ReplicationMutationSimulationTest {
         new Mutant(
             "a leader counts what it has written as durable",
             "replication/LeaderReplica",
-            "return durableCounts ? durableEndOffset : endOffset;",
+            "return ownDurableCounts ? durableEndOffset : endOffset;",
             "return endOffset;"),
         new Mutant(
             "a pending change of the in-sync replicas is reverted after a while",

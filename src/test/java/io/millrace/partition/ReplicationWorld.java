@@ -59,15 +59,11 @@ final class ReplicationWorld implements SimulatedProducer.Cluster {
       nodes.add(new NodeId(i));
     }
     this.controller = new SimulatedController(time, nodes);
+    String ack = seed % 3 == 0 ? "ack" : ""; // An empty text leaves it to the default.
     SettingValues settings =
         TopicSettings.of(
-            Map.of(
-                "min.insync.replicas",
-                Integer.toString(MIN_IN_SYNC),
-                "flush.ms",
-                "300",
-                "flush.mode",
-                ackMode ? "ack" : "async"));
+                Map.of("min.insync.replicas", Integer.toString(MIN_IN_SYNC), "flush.ms", "300"))
+            .with(Map.of("flush.mode", ackMode ? ack : "async"));
     nodes.forEach(node -> replicas.put(node, new SimulatedReplica(this, node, settings)));
     producers.add(new SimulatedProducer(this, 1, Acks.ALL, PACE_MS));
     producers.add(new SimulatedProducer(this, 2, Acks.ALL, PACE_MS));

@@ -13,6 +13,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.FlushModes;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.PartitionImage;
@@ -152,6 +153,8 @@ public final class SimulatedPartition {
                 node.transactions()),
             new PartitionLogs.OpenedLog(log, Math.min(disk.highWatermark, log.endOffset())),
             settings);
+    // As a shard does. An ack that is given must hold without it, as it does before replica marks.
+    partition.pinDurable(FlushModes.flushesBeforeAck(settings) && !FlushModes.isAckGiven(settings));
   }
 
   /** Gives it a key index. */
@@ -287,10 +290,11 @@ public final class SimulatedPartition {
 
   /** Whether neither this follower nor its leader has anything to tell the other. */
   private boolean isSettled(ReplicaFetch next) {
+    long durableOffset = Math.max(next.durableOffset(), ~next.durableOffset());
     return isAnsweredEmpty
         && partition.image().inSyncReplicas().contains(node.self())
         && next.highWatermark() == next.fetchOffset()
-        && (!partition.countsDurable() || next.durableOffset() == next.fetchOffset());
+        && (!partition.countsDurable() || durableOffset == next.fetchOffset());
   }
 
   void gaveUp(long number) {

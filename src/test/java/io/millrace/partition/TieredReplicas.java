@@ -64,11 +64,18 @@ final class TieredReplicas {
         TopicSettings.of(
             SettingPairs.over(
                 SettingPairs.of(
-                    "remote.storage.enable", "true",
-                    "segment.bytes", "1024",
-                    "retention.ms", "-1",
-                    "local.retention.bytes", "0",
-                    "min.insync.replicas", "1"),
+                    "remote.storage.enable",
+                    "true",
+                    "segment.bytes",
+                    "1024",
+                    "retention.ms",
+                    "-1",
+                    "local.retention.bytes",
+                    "0",
+                    "flush.mode",
+                    "async",
+                    "min.insync.replicas",
+                    "1"),
                 topicSettings));
     NODES.forEach(node -> replicas.add(new TieredReplica(this, node)));
     elect(0, 1, 2);

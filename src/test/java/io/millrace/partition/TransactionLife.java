@@ -48,7 +48,8 @@ final class TransactionLife {
   private static final Path DIRECTORY = Path.of("/data/t-0");
   private static final int STEPS = 150;
   private static final SettingValues SETTINGS =
-      TopicSettings.of(Map.of("segment.bytes", "2048", "retention.bytes", "6000"));
+      TopicSettings.of(
+          Map.of("segment.bytes", "2048", "retention.bytes", "6000", "flush.mode", "async"));
 
   private final Random random;
   private final ManualTime time = new ManualTime();

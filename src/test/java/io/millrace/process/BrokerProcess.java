@@ -59,7 +59,12 @@ final class BrokerProcess implements AutoCloseable {
 
   /** Starts a broker, on free ports unless they are given, and does not wait until it is ready. */
   static BrokerProcess launch(Path data, String... settings) throws IOException {
-    return new BrokerProcess(java(Map.of(), arguments(data, settings)));
+    return launch(JAR, data, settings);
+  }
+
+  /** The same with the jar of any release. */
+  static BrokerProcess launch(Path jar, Path data, String... settings) throws IOException {
+    return new BrokerProcess(java(jar, Map.of(), arguments(data, settings)));
   }
 
   private static List<String> arguments(Path data, String... settings) {
@@ -77,13 +82,18 @@ final class BrokerProcess implements AutoCloseable {
 
   /** Runs the jar with these arguments; standard error joins standard output. */
   static Process java(Map<String, String> environment, List<String> arguments) throws IOException {
-    if (!Files.isRegularFile(JAR)) {
+    return java(JAR, environment, arguments);
+  }
+
+  private static Process java(Path jar, Map<String, String> environment, List<String> arguments)
+      throws IOException {
+    if (!Files.isRegularFile(jar)) {
       throw new IllegalStateException(
-          JAR + " is missing: run these tests through 'mvn verify', which packages it first");
+          jar + " is missing: run these tests through 'mvn verify', which packages it first");
     }
     List<String> command = new ArrayList<>(Programs.java());
-    command.addAll(SharedClasses.options());
-    command.addAll(List.of("-Xmx512m", "-jar", JAR.toString()));
+    command.addAll(jar.equals(JAR) ? SharedClasses.options() : List.of());
+    command.addAll(List.of("-Xmx512m", "-jar", jar.toString()));
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().putIfAbsent("MILLRACE_EVENT_LOOPS", SettingPairs.LOOPS);

@@ -33,7 +33,11 @@ final class InterruptedCatchUp {
 
   /** One topic's timed fsyncs are deferred. The other has none, so only the join syncs it. */
   private static final Map<String, JsonObject> TOPICS =
-      Map.of("missed", JsonObject.of(), "missed-untimed", JsonObject.of("flush.ms", "600000"));
+      Map.of(
+          "missed",
+          JsonObject.of("flush.mode", "async"),
+          "missed-untimed",
+          JsonObject.of("flush.ms", "600000"));
 
   private final TestNodes plan;
   private final PoweredNodes nodes;

@@ -42,8 +42,12 @@ final class PoweredNodes implements AutoCloseable {
   }
 
   void start() throws IOException, InterruptedException {
+    start(BrokerProcess.JAR);
+  }
+
+  void start(Path jar) throws IOException, InterruptedException {
     for (int node : plan.ids()) {
-      launch(node);
+      launch(node, jar);
     }
     for (BrokerProcess node : running.values()) {
       node.awaitReady();
@@ -52,9 +56,23 @@ final class PoweredNodes implements AutoCloseable {
 
   /** Starts a node, and does not wait for it. */
   void launch(int node) throws IOException {
+    launch(node, BrokerProcess.JAR);
+  }
+
+  /** Stops a node cleanly, and starts it with this build. */
+  void upgrade(int node) throws IOException, InterruptedException {
+    try (BrokerProcess earlier = running.remove(node)) {
+      assertThat(earlier.terminate()).isZero();
+    }
+    launch(node);
+    running.get(node).awaitReady();
+  }
+
+  private void launch(int node, Path jar) throws IOException {
     running.put(
         node,
         BrokerProcess.launch(
+            jar,
             plan.data(node),
             plan.settings(node).entrySet().stream()
                 .map(each -> each.getKey() + "=" + each.getValue())

@@ -8,8 +8,8 @@ import java.util.BitSet;
 
 /**
  * The journals of writes in an {@link OperatorWorld}, and the invariants on them. AckIsDurable:
- * with {@code flush.mode=ack}, a record survives its leader's power loss from its acknowledgement
- * on. CutStaysCut: after a truncation, a replay would add nothing to a log.
+ * with {@code flush.mode=ack}, given or by default, a record survives its leader's power loss from
+ * its acknowledgement on. CutStaysCut: after a truncation, a replay would add nothing to a log.
  */
 final class Journals {
   private final OperatorWorld world;

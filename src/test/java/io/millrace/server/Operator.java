@@ -150,7 +150,8 @@ final class Operator {
     Map<String, String> settings = new TreeMap<>();
     settings.put("segment.bytes", "1024");
     settings.put("min.insync.replicas", world.pick(List.of("1", "2", "2")));
-    settings.put("flush.mode", world.pick(List.of("ack", "async")));
+    settings.put("flush.mode", world.pickFlushMode());
+    settings.remove("flush.mode", "");
     if (random.nextInt(3) == 0) {
       settings.put("cleanup.policy", "compact");
       settings.put("delete.retention.ms", "500");
@@ -319,7 +320,7 @@ final class Operator {
             List.of(
                 Map.of("segment.bytes", "2048"),
                 Map.of("segment.ms", "3"),
-                Map.of("flush.mode", world.pick(List.of("ack", "async"))),
+                Map.of("flush.mode", world.pickFlushMode()),
                 Map.of("min.insync.replicas", world.pick(List.of("1", "2", "3"))))));
     long retentionMs = world.pick(List.of(-1L, TimeUnit.DAYS.toMillis(70)));
     command(

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * ({@link Undo}); NoUnexpectedError. At the end it Heals ({@link Remedies}).
  */
 final class OperatorWorld {
+  static final String DEFAULT_FLUSH_MODE = "topic.defaults.flush.mode";
+
   static final int MAX_NODES = 5;
 
   private static final long STEP_MS = 50;
@@ -45,6 +47,7 @@ final class OperatorWorld {
   private final Random random;
   private final SimulatedNetwork network;
   private final Transcript transcript;
+  private final boolean mixesFlushModes;
   private final Map<String, String> settings = new TreeMap<>();
   private final List<OperatedNode> nodes = new ArrayList<>();
   private final List<SimulatedThreads> threads = new ArrayList<>();
@@ -72,6 +75,7 @@ final class OperatorWorld {
     time = new SimulatedTime(seed);
     favoured = OperatorAction.favouredBy(seed);
     fillsDisksInCuts = seed % 4 == 2;
+    mixesFlushModes = seed % 4 == 3;
     beganNanos = time.monotonicNanos();
     random = time.random();
     network = new SimulatedNetwork(time);
@@ -288,8 +292,16 @@ final class OperatorWorld {
             .filter(id -> nodes.stream().noneMatch(node -> node.id().equals(id)))
             .toList();
     OperatedNode node = new OperatedNode(this, pick(free), settings);
+    if (mixesFlushModes && nodes.size() % 2 == 1) {
+      node.settings().put(DEFAULT_FLUSH_MODE, "async");
+    }
     nodes.add(node);
     return node;
+  }
+
+  /** A topic's flush.mode; an empty text leaves it to each node's default. */
+  String pickFlushMode() {
+    return pick(List.of("", "", "ack", "async", "async"));
   }
 
   /** Brings a frame to the process that consumes its address, if the network does. */

@@ -24,12 +24,23 @@ class RestartSimulationTest {
   private Operator operator;
 
   @ParameterizedTest
-  @CsvSource({"0, 1, 1", "1, 2, 1", "2, 2, 1", "3, 2, 0"})
-  void shouldElectCleanlyAfterAPowerCutWithFlushModeAck(int seed, String minInSync, int dead) {
+  @CsvSource({
+    "0, 1, 1, true",
+    "1, 2, 1, true",
+    "2, 2, 1, true",
+    "3, 2, 0, true",
+    "0, 1, 1, false",
+    "1, 2, 1, false",
+    "3, 2, 0, false"
+  })
+  void shouldElectCleanlyAfterAPowerCutWithFlushModeAck(
+      int seed, String minInSync, int dead, boolean isGiven) {
     run(
         seed,
         3,
-        Map.of("flush.mode", "ack", "min.insync.replicas", minInSync),
+        isGiven
+            ? Map.of("flush.mode", "ack", "min.insync.replicas", minInSync)
+            : Map.of("min.insync.replicas", minInSync),
         () -> {
           // given
           writeFor(30);

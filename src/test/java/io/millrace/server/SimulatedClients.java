@@ -8,7 +8,6 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.record.BatchHeader;
@@ -95,7 +94,8 @@ final class SimulatedClients {
     world.deletions().onSent(id, number);
     compactable.set(number, isCompacted(topic));
     RecordBatchBuilder batch = batch(id, number, isCompacted(topic));
-    boolean isDurable = syncsBeforeAck(process.image(), id) && syncsBeforeAck(world.image(), id);
+    boolean isDurable =
+        syncsBeforeAck(leader, process.image(), id) && syncsBeforeAck(leader, world.image(), id);
     ProduceRequest request =
         new ProduceRequest(
             List.of(
@@ -126,7 +126,7 @@ final class SimulatedClients {
                                 name,
                                 new Ledger.Entry(
                                     number, result.baseOffset(), result.leaderEpoch()));
-                        if (isDurable && syncsBeforeAck(world.image(), id)) {
+                        if (isDurable && syncsBeforeAck(leader, world.image(), id)) {
                           world.journals().requireDurable(leader, number);
                         }
                         onAcknowledged.run();
@@ -134,12 +134,18 @@ final class SimulatedClients {
                     }));
   }
 
-  private static boolean syncsBeforeAck(ClusterImage image, PartitionId id) {
+  private static boolean syncsBeforeAck(OperatedNode leader, ClusterImage image, PartitionId id) {
+    String ofNode = leader.settings().getOrDefault(OperatorWorld.DEFAULT_FLUSH_MODE, "ack");
     return image
         .topic(id.topicId())
-        .filter(
-            topic -> topic.settings().get(TopicSettings.FLUSH_MODE) == TopicSettings.FlushMode.ACK)
+        .map(topic -> topic.settings().given())
+        .filter(own -> own.getOrDefault("flush.mode", ofNode).equals("ack"))
+        .filter(own -> own.containsKey("flush.mode") || !asksForFewFsyncs(own))
         .isPresent();
+  }
+
+  private static boolean asksForFewFsyncs(Map<String, String> own) {
+    return Long.parseLong(own.getOrDefault("flush.ms", "0")) >= 1_000;
   }
 
   /** The records that were sent to compacted topics. */

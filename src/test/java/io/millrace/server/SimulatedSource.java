@@ -40,7 +40,8 @@ final class SimulatedSource {
   SimulatedSource(OperatorWorld world) {
     this.world = world;
     settings.put("segment.bytes", "1024");
-    settings.put("flush.mode", world.pick(List.of("ack", "async")));
+    settings.put("flush.mode", world.pickFlushMode());
+    settings.remove("flush.mode", "");
     logs.forEach(log -> log.limitReplies(world.pick(List.of(500, 1 << 20))));
   }
 

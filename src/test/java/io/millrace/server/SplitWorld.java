@@ -131,8 +131,11 @@ final class SplitWorld {
   }
 
   private void begin() {
+    // A single node is async, so that it has records to lose. Half of the clusters are, too.
     Map<String, String> settings =
-        Map.of("min.insync.replicas", size == 1 ? "1" : "2", "flush.ms", "3600000");
+        size == 1 || seed % 2 == 1
+            ? Map.of("min.insync.replicas", size == 1 ? "1" : "2", "flush.ms", "3600000")
+            : Map.of("min.insync.replicas", "2");
     int partitions = 1 + random.nextInt(2);
     await(() -> world.image().supports(Feature.SPLITS), () -> "splits are not supported");
     world

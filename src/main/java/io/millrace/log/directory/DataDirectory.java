@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,18 +67,21 @@ public final class DataDirectory implements Closeable {
   private final Disk volume;
   private final JournaledDisk guarded;
   private final JournalReplay replay;
+  private final Executor syncThreads;
   private volatile @Nullable WriteJournal journal;
   private final Set<PartitionId> lacking = new HashSet<>();
   private Optional<DirectoryIdentity> identity;
   private boolean running;
 
-  private DataDirectory(Disk volume, Path path, HostMachine machine, Closeable lock)
+  private DataDirectory(
+      Disk volume, Path path, HostMachine machine, Closeable lock, Executor syncThreads)
       throws IOException {
     this.volume = volume;
+    this.syncThreads = syncThreads;
     this.guarded = new JournaledDisk(volume);
     this.trash = new Trash(guarded, path);
     this.keyHistory = new KeyHistoryFolder(volume, path, PartitionDirectory::parseId);
-    this.spareSpace = () -> keyHistory.release() || trash.release();
+    this.spareSpace = () -> releaseJournal() || keyHistory.release() || trash.release();
     ReclaimingDisk reclaiming = new ReclaimingDisk(guarded, spareSpace, path);
     this.disk = reclaiming;
     this.path = path;
@@ -94,7 +98,7 @@ public final class DataDirectory implements Closeable {
     this.kept = new KeptDirectories(disk, path, partitions, checkpoints);
     Optional<PreviousStop> marked = RunningMarker.read(disk, path, machine.bootId());
     Optional<CheckpointFile.State> state = checkpoints.stateAtStart();
-    this.replay = new JournalReplay(disk, path, new VersionMark(disk, path));
+    this.replay = new JournalReplay(disk, path, new VersionMark(disk, path), syncThreads);
     boolean wasInUse =
         state.filter(CheckpointFile.State::isInUse).isPresent() || replay.showsCrash();
     this.hadMarker = marked.isPresent();
@@ -108,6 +112,10 @@ public final class DataDirectory implements Closeable {
     if (previousStop.needsRecovery() && replay.isNeeded()) {
       replay.run(partitions.paths(), checkpoints.journalGeneration());
     }
+  }
+
+  private boolean releaseJournal() {
+    return journal != null && journal.releaseSpace();
   }
 
   private PreviousStop withoutMarker(boolean wasInUse) {
@@ -130,6 +138,12 @@ public final class DataDirectory implements Closeable {
    *     of an unknown version
    */
   public static DataDirectory open(Disk disk, Path directory, HostMachine machine) {
+    return open(disk, directory, machine, Runnable::run);
+  }
+
+  /** The same, with threads on which the journal syncs many segments at once. */
+  public static DataDirectory open(
+      Disk disk, Path directory, HostMachine machine, Executor syncThreads) {
     Path path = directory.toAbsolutePath().normalize();
     try {
       createIfMissing(disk, path);
@@ -138,7 +152,7 @@ public final class DataDirectory implements Closeable {
       }
       Closeable lock = machine.lock(path);
       try {
-        return new DataDirectory(disk, path, machine, lock);
+        return new DataDirectory(disk, path, machine, lock, syncThreads);
       } catch (IOException | RuntimeException e) {
         lock.close();
         throw e;
@@ -369,11 +383,11 @@ public final class DataDirectory implements Closeable {
    * Gives this process a journal, unless the former one is kept for a partition that lacks records.
    * Call it after {@link JournalReplay#finish}.
    *
-   * @param sizeBytes 0 for none
+   * @param maxBytes 0 for none
    * @param secret a random number
    */
-  public void useJournal(int sizeBytes, long secret, TimeSource time) {
-    if (sizeBytes > 0 && replay.gaps().isEmpty()) {
+  public void useJournal(int maxBytes, long secret, TimeSource time) {
+    if (maxBytes > 0 && replay.gaps().isEmpty()) {
       long first = GenerationNumbers.firstAfter(checkpoints.journalGeneration(), secret);
       checkpoints.noteJournalGeneration(first);
       WriteJournal created =
@@ -381,10 +395,11 @@ public final class DataDirectory implements Closeable {
               volume,
               path,
               new VersionMark(volume, path),
-              sizeBytes,
+              maxBytes,
               first,
               checkpoints::noteJournalGeneration,
-              time);
+              time,
+              syncThreads);
       guarded.guard(created);
       journal = created;
     }
@@ -403,7 +418,7 @@ public final class DataDirectory implements Closeable {
     return keyHistory;
   }
 
-  /** The space that a full disk gets back: first that of indexes, then that of the trash. */
+  /** The space that a full disk gets back: that of the journal, of indexes, of the trash. */
   public SpareSpace spareSpace() {
     return spareSpace;
   }

@@ -37,7 +37,8 @@ public final class OfflineReplay {
   private static Optional<Path> withJournal(Disk disk, Path inside) throws IOException {
     Path directory = isFile(disk, inside) ? inside.getParent() : inside;
     for (int up = 0; up <= 1 && directory != null; up++, directory = directory.getParent()) {
-      if (new JournalReplay(disk, directory, new VersionMark(disk, directory)).isNeeded()) {
+      if (new JournalReplay(disk, directory, new VersionMark(disk, directory), Runnable::run)
+          .isNeeded()) {
         return Optional.of(directory);
       }
     }

@@ -89,10 +89,10 @@ final class JournalFormat {
   }
 
   /** Appends an entry with bytes that it reads from the segment, or nothing if it throws. */
-  static void putEntry(ByteBuffer block, PartitionId id, Tail tail, DiskFile segment)
-      throws IOException {
+  static void putEntry(ByteBuffer block, PartitionId id, Tail tail) throws IOException {
     ByteBuffer batches = block.slice(block.position() + ENTRY_HEADER_BYTES, tail.sizeBytes());
-    if (!tail.copy().test(batches) && segment.read(batches, tail.position()) != tail.sizeBytes()) {
+    if (!tail.copy().test(batches)
+        && tail.writer().read(batches, tail.position()) != tail.sizeBytes()) {
       throw new IOException(tail.file() + " is shorter than what was written to it");
     }
     putPartition(block, id);
@@ -127,13 +127,22 @@ final class JournalFormat {
     long size = file.size();
     int expectedSize = readHeader(file, generation);
     // A file that is cut to its header is a generation that was released on a full disk.
-    String damage =
-        size == expectedSize || size == FILE_HEADER_BYTES
-            ? ""
-            : "it has " + size + " bytes, expected " + expectedSize;
-    ByteBuffer block = ByteBuffer.allocate((int) Math.min(MAX_BLOCK_BYTES, size));
+    boolean isWhole = size == expectedSize || size == FILE_HEADER_BYTES;
+    String damage = readBlocks(file, generation, size, visitor);
+    if (!isWhole) {
+      throw new IOException("it has " + size + " bytes, expected " + expectedSize);
+    } else if (!damage.isEmpty()) {
+      throw new IOException(damage);
+    }
+  }
+
+  /** Visits the entries of the good blocks before a position; returns the first damage, if any. */
+  static String readBlocks(DiskFile file, long generation, long end, Visitor visitor)
+      throws IOException {
+    String damage = "";
+    ByteBuffer block = ByteBuffer.allocate((int) Math.min(MAX_BLOCK_BYTES, end));
     long expected = PAGE_BYTES;
-    for (long at = PAGE_BYTES; at < size; at = Math.max(expected, at + PAGE_BYTES)) {
+    for (long at = PAGE_BYTES; at < end; at = Math.max(expected, at + PAGE_BYTES)) {
       if (readBlock(file, at, generation, block)) {
         if (at != expected && damage.isEmpty()) {
           damage = "the block at byte " + expected + " is corrupt";
@@ -144,9 +153,7 @@ final class JournalFormat {
         }
       }
     }
-    if (!damage.isEmpty()) {
-      throw new IOException(damage);
-    }
+    return damage;
   }
 
   private static int readHeader(DiskFile file, long generation) throws IOException {

@@ -15,8 +15,10 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,7 @@ public final class JournalReplay {
   private final Disk disk;
   private final Path directory;
   private final JournalMark mark;
+  private final ParallelSyncs syncs;
   private final Map<PartitionId, Gap> gaps = new LinkedHashMap<>();
   private final Map<PartitionId, Long> ends = new LinkedHashMap<>();
   private final Map<Path, PartitionId> written = new LinkedHashMap<>();
@@ -52,10 +55,11 @@ public final class JournalReplay {
    */
   public record Gap(String what, long endOffset) {}
 
-  public JournalReplay(Disk disk, Path directory, JournalMark mark) {
+  public JournalReplay(Disk disk, Path directory, JournalMark mark, Executor syncThreads) {
     this.disk = disk;
     this.directory = directory;
     this.mark = mark;
+    this.syncs = new ParallelSyncs(syncThreads);
   }
 
   /**
@@ -100,12 +104,9 @@ public final class JournalReplay {
       all.addAll(isStateInDoubt ? folders.keySet() : ends.keySet());
       state = new JournalState(state.first(), state.generations(), Stage.IN_USE, all);
     }
-    for (Map.Entry<Path, PartitionId> segment : written.entrySet()) {
-      try (DiskFile file = disk.open(segment.getKey(), true)) {
-        file.sync();
-      } catch (IOException e) {
-        noteGap(segment.getValue(), describe(segment.getKey(), e));
-      }
+    for (Map.Entry<Path, IOException> failed : syncs.run(written.keySet(), this::sync).entrySet()) {
+      Path segment = failed.getKey();
+      noteGap(Objects.requireNonNull(written.get(segment)), describe(segment, failed.getValue()));
     }
     if (damage != null) {
       for (PartitionId id : state.partitions()) {
@@ -115,6 +116,12 @@ public final class JournalReplay {
       }
     }
     gaps.replaceAll((id, gap) -> new Gap(gap.what(), ends.getOrDefault(id, 0L)));
+  }
+
+  private void sync(Path segment) throws IOException {
+    try (DiskFile file = disk.open(segment, true)) {
+      file.sync();
+    }
   }
 
   private void applyLimit(OptionalLong checkpointed) throws IOException {

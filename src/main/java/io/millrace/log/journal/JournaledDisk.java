@@ -4,7 +4,11 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.ForwardingDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,28 +36,7 @@ public final class JournaledDisk extends ForwardingDisk {
   @Override
   public DiskFile open(Path path, boolean writable) throws IOException {
     DiskFile file = super.open(path, writable);
-    if (!writable) {
-      return file;
-    }
-    return new ForwardingFile(file) {
-      @Override
-      public void truncate(long sizeBytes) throws IOException {
-        release(path, sizeBytes);
-        super.truncate(sizeBytes);
-      }
-
-      @Override
-      public void sync() throws IOException {
-        try {
-          super.sync();
-        } catch (IOException e) {
-          if (journal != null) {
-            journal.onSyncFailed(path, e);
-          }
-          throw e;
-        }
-      }
-    };
+    return writable ? new WritableFile(path, file) : file;
   }
 
   @Override
@@ -67,5 +50,78 @@ public final class JournaledDisk extends ForwardingDisk {
   public void delete(Path path) throws IOException {
     release(path, 0);
     super.delete(path);
+  }
+
+  /**
+   * A file that its log and the journal may both sync. Linux reports a failed write-back to an open
+   * file only once, so it repeats the failure. A close does not wait for the journal's fsync, but
+   * leaves the file to it. After a close, an fsync succeeds if all writes were synced before.
+   */
+  private final class WritableFile extends ForwardingFile {
+    private final Path path;
+    private final AtomicInteger holders = new AtomicInteger(1);
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private volatile boolean isDirty;
+    private @Nullable IOException failure;
+
+    WritableFile(Path path, DiskFile file) {
+      super(file);
+      this.path = path;
+    }
+
+    @Override
+    public void write(ByteBuffer source, long position) throws IOException {
+      try {
+        super.write(source, position);
+      } finally {
+        isDirty = true;
+      }
+    }
+
+    @Override
+    public void truncate(long sizeBytes) throws IOException {
+      release(path, sizeBytes);
+      super.truncate(sizeBytes);
+      isDirty = true;
+    }
+
+    @Override
+    public synchronized void sync() throws IOException {
+      if (failure != null) {
+        throw new IOException("an earlier fsync of " + path + " failed: " + failure, failure);
+      } else if (holders.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0) {
+        syncHeld();
+      } else if (isDirty) {
+        throw new ClosedChannelException();
+      }
+    }
+
+    private void syncHeld() throws IOException {
+      try {
+        isDirty = false;
+        super.sync();
+      } catch (IOException e) {
+        failure = e;
+        if (journal != null) {
+          journal.onSyncFailed(path, e);
+        }
+        throw e;
+      } finally {
+        leave();
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (isClosed.compareAndSet(false, true)) {
+        leave();
+      }
+    }
+
+    private void leave() throws IOException {
+      if (holders.decrementAndGet() == 0) {
+        super.close();
+      }
+    }
   }
 }

@@ -19,15 +19,39 @@ final class VoidEntries {
   /** Each step is synced, or the journal's next fsync would wait for all of them. */
   private static final int STEP_BYTES = 256 << 10;
 
+  /** More is not overwritten but cut off, with the next release of its file. */
+  private static final int MAX_OVERWRITTEN_BYTES = 16 << 20;
+
   private volatile int end;
+  private int keptBytes = Integer.MAX_VALUE;
   private volatile long dueNanos;
 
   /** Notes that a generation whose blocks end at this position is void. */
   void add(int position, long nowNanos) {
+    keptBytes = isDue(nowNanos) && isLarge() ? position : Integer.MAX_VALUE;
     if (position >= end && position > JournalFormat.PAGE_BYTES) {
       dueNanos = nowNanos + KEEP_NANOS;
       end = position;
     }
+  }
+
+  /** The part of the file that its next generation may reuse. */
+  int keptBytes() {
+    return keptBytes;
+  }
+
+  /** Notes that the file has a new generation of this size. */
+  void onReused(int sizeBytes) {
+    end = Math.min(end, Math.min(sizeBytes, keptBytes));
+  }
+
+  /** The end of what earlier generations have written. */
+  int end() {
+    return end;
+  }
+
+  boolean isLarge() {
+    return end > MAX_OVERWRITTEN_BYTES;
   }
 
   boolean isDue(long nowNanos) {

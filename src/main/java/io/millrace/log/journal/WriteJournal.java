@@ -10,7 +10,6 @@ import io.millrace.log.DiskFile;
 import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.TransientDiskException;
-import io.millrace.model.OpenFiles;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import java.io.Closeable;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
@@ -47,9 +47,6 @@ public final class WriteJournal implements Journal, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(WriteJournal.class);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** A file is created only on a volume that has room for this many. */
-  private static final int SPARE_FILES = 8;
-
   /**
    * A generation is released before it is full once it has this size and age, since the journal's
    * own fsyncs wait behind a large write-back of segments.
@@ -58,13 +55,16 @@ public final class WriteJournal implements Journal, Closeable {
 
   private static final long EARLY_RELEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** With many segments that age is higher, so that 500 are synced in a second. */
+  private static final long NANOS_PER_SEGMENT = TimeUnit.MILLISECONDS.toNanos(2);
+
   private final Disk disk;
   private final Path directory;
   private final JournalMark mark;
   private final LongConsumer onFirstGeneration;
   private final TimeSource time;
-  private final int fileBytes;
-  private final int maxSegments = Math.max(2, OpenFiles.ofProcess().forAppending() / 4);
+  private final JournalSize size;
+  private final ParallelSyncs syncs;
   private final Object releasing = new Object();
   private final Object writing = new Object();
   private final AtomicBoolean isMaintained = new AtomicBoolean();
@@ -79,7 +79,9 @@ public final class WriteJournal implements Journal, Closeable {
   private volatile long retryAtNanos;
   private volatile long releasedNanos;
   private long nextNumber;
-  private boolean isMarked;
+  private int releasedBytes;
+  private boolean lacksSpace;
+  private volatile boolean isMarked;
   private @Nullable JournalState stored;
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private @Nullable Block open;
@@ -96,23 +98,26 @@ public final class WriteJournal implements Journal, Closeable {
   }
 
   /**
-   * @param sizeBytes of both files together
+   * @param maxBytes of both files together
    * @param firstNumber a secret random number, so that no record in a reused file passes for a
    *     block
    * @param onFirstGeneration gets each number before which all are durably void; must not block
+   * @param syncThreads the threads for the fsyncs of segments
    */
   public WriteJournal(
       Disk disk,
       Path directory,
       JournalMark mark,
-      int sizeBytes,
+      int maxBytes,
       long firstNumber,
       LongConsumer onFirstGeneration,
-      TimeSource time) {
+      TimeSource time,
+      Executor syncThreads) {
     this.disk = disk;
     this.directory = directory;
     this.mark = mark;
-    this.fileBytes = Math.max(2 * PAGE_BYTES, (sizeBytes / 2) & -PAGE_BYTES);
+    this.size = JournalSize.ofBoth(maxBytes);
+    this.syncs = new ParallelSyncs(syncThreads);
     this.nextNumber = firstNumber;
     this.onFirstGeneration = onFirstGeneration;
     this.time = time;
@@ -121,8 +126,12 @@ public final class WriteJournal implements Journal, Closeable {
   }
 
   @Override
-  public boolean isReady() {
-    return current() != null;
+  public long roomBytes() {
+    long room = 0;
+    for (Generation generation : live) {
+      room += generation.roomBytes();
+    }
+    return isStopped ? 0 : room;
   }
 
   private @Nullable Generation current() {
@@ -138,9 +147,17 @@ public final class WriteJournal implements Journal, Closeable {
   public Commit begin() {
     Set<Block> blocks = new LinkedHashSet<>();
     return new Commit() {
+      private @Nullable UnsyncedSegments refused;
+
       @Override
       public TailSink sinkFor(PartitionId partition) {
-        return tail -> take(partition, tail, blocks);
+        return tail -> {
+          if (!take(partition, tail, blocks)) {
+            refused = refused == null ? new UnsyncedSegments(disk, syncs) : refused;
+            refused.add(partition, tail);
+          }
+          return true;
+        };
       }
 
       @Override
@@ -150,6 +167,9 @@ public final class WriteJournal implements Journal, Closeable {
           if (!block.isDurable) {
             block.generation.syncSegments();
           }
+        }
+        if (refused != null) {
+          refused.sync(visitor -> {}); // A log closes no file during its flush, except to cut it.
         }
       }
     };
@@ -166,8 +186,9 @@ public final class WriteJournal implements Journal, Closeable {
         }
         if (open != null && (open.generation != generation || entryBytes > buffer.remaining())) {
           full = open;
-        } else if (generation.hasRoom(buffer.position() + entryBytes, tail.file(), maxSegments)) {
-          return add(generation, id, tail, blocks);
+        } else if (buffer.position() + entryBytes <= generation.roomBytes()) {
+          add(generation, id, tail, blocks);
+          return true;
         } else {
           generation.seal();
           continue;
@@ -177,19 +198,14 @@ public final class WriteJournal implements Journal, Closeable {
     }
   }
 
-  private boolean add(Generation generation, PartitionId id, Tail tail, Set<Block> blocks)
+  private void add(Generation generation, PartitionId id, Tail tail, Set<Block> blocks)
       throws IOException {
     int partitions = generation.partitions().size();
-    try {
-      generation.add(buffer, id, tail);
-    } catch (TransientDiskException e) {
-      return false; // The log has its segment open, and needs no further file.
-    }
+    generation.add(buffer, id, tail);
     Block block = open == null ? new Block(generation) : open;
     open = block;
     block.hasNewPartition |= generation.partitions().size() > partitions;
     blocks.add(block);
-    return true;
   }
 
   /** Writes and syncs a block, unless another thread has. If that fails, it is not durable. */
@@ -284,9 +300,10 @@ public final class WriteJournal implements Journal, Closeable {
   }
 
   private boolean isReleaseDue(Generation generation) {
-    return generation.isSealed()
+    long ageNanos = Math.max(EARLY_RELEASE_NANOS, generation.segmentCount() * NANOS_PER_SEGMENT);
+    return generation.isNearlyFull()
         || (generation.position() >= EARLY_RELEASE_BYTES
-            && time.monotonicNanos() - releasedNanos >= EARLY_RELEASE_NANOS);
+            && time.monotonicNanos() - releasedNanos >= ageNanos);
   }
 
   private boolean maintain() {
@@ -295,24 +312,35 @@ public final class WriteJournal implements Journal, Closeable {
         if (!isStopped && !live.isEmpty() && isReleaseDue(live.get(0))) {
           releaseOldest();
         }
-        while (!isStopped && live.size() < 2) {
-          if (!addGeneration()) {
-            retryAtNanos = time.monotonicNanos() + RETRY_NANOS;
-            break;
-          }
-        }
+        addGenerations();
       } catch (IOException e) {
         pause(e);
       } finally {
         isMaintained.set(false);
       }
     }
-    return isReady();
+    return roomBytes() > 0;
+  }
+
+  private void addGenerations() throws IOException {
+    while (!isStopped && live.size() < 2) {
+      if (!addGeneration()) {
+        retryAtNanos = time.monotonicNanos() + RETRY_NANOS;
+        return;
+      }
+    }
   }
 
   /** Returns false if the volume is nearly full, since records need its space more. */
   private boolean addGeneration() throws IOException {
-    boolean hasSpace = disk.space(directory).usableBytes() / SPARE_FILES >= fileBytes;
+    VoidEntries reused = voided.get((int) (nextNumber & 1));
+    int fileBytes = size.next(releasedBytes, reused.end(), disk.space(directory).usableBytes());
+    boolean hasSpace = fileBytes > 0;
+    if (!hasSpace && !lacksSpace) {
+      LOG.warn(
+          "the disk is too full for the write-ahead log, so each partition is synced separately");
+    }
+    lacksSpace = !hasSpace;
     if (!hasSpace && !isMarked) {
       return false;
     } else if (!isMarked) {
@@ -332,13 +360,16 @@ public final class WriteJournal implements Journal, Closeable {
       mark.set(true);
       synchronized (this) {
         if (!buffer.isDirect()) {
-          buffer = ByteBuffer.allocateDirect(Math.min(MAX_BLOCK_BYTES, fileBytes - PAGE_BYTES));
+          int blockBytes = Math.min(MAX_BLOCK_BYTES, size.maxFileBytes() - PAGE_BYTES);
+          buffer = ByteBuffer.allocateDirect(blockBytes);
         }
         dropOpenBlock();
       }
       isMarked = true;
     }
-    Generation next = Generation.create(disk, directory, nextNumber, fileBytes);
+    Generation next =
+        Generation.create(disk, directory, nextNumber, fileBytes, reused.keptBytes(), syncs);
+    reused.onReused(fileBytes);
     nextNumber++;
     synchronized (writing) {
       live.add(next);
@@ -373,6 +404,7 @@ public final class WriteJournal implements Journal, Closeable {
       live.remove(0);
     }
     releasedNanos = time.monotonicNanos();
+    releasedBytes = oldest.position();
     voided.get((int) (oldest.number() & 1)).add(oldest.position(), releasedNanos);
     oldest.close();
   }
@@ -394,7 +426,7 @@ public final class WriteJournal implements Journal, Closeable {
     return voided.stream().anyMatch(entries -> entries.isDue(time.monotonicNanos()));
   }
 
-  /** Overwrites the entries that have been void for a minute. */
+  /** Erases the entries that have been void for a minute. */
   public void eraseVoidEntries() throws IOException {
     for (int number = 0; number < voided.size(); number++) {
       if (voided.get(number).isDue(time.monotonicNanos())) {
@@ -405,9 +437,12 @@ public final class WriteJournal implements Journal, Closeable {
 
   private void erase(int number) throws IOException {
     synchronized (releasing) {
+      if (voided.get(number).isLarge() && !isStopped && userOf(number).isPresent()) {
+        cutOff(number);
+        return;
+      }
       Path path = JournalFormat.file(directory, number);
-      Optional<Generation> user =
-          live.stream().filter(one -> (one.number() & 1) == number).findAny();
+      Optional<Generation> user = userOf(number);
       if (disk.exists(path)) {
         try (DiskFile file = disk.open(path, true)) {
           voided
@@ -416,6 +451,19 @@ public final class WriteJournal implements Journal, Closeable {
         }
       }
       voided.get(number).forget();
+    }
+  }
+
+  private Optional<Generation> userOf(int file) {
+    return live.stream().filter(one -> (one.number() & 1) == file).findAny();
+  }
+
+  /** Shrinks a file that a burst has filled, by releasing generations until it begins again. */
+  private void cutOff(int file) throws IOException {
+    Generation user = userOf(file).orElseThrow();
+    while (live.contains(user)) {
+      releaseOldest();
+      addGenerations();
     }
   }
 
@@ -453,7 +501,23 @@ public final class WriteJournal implements Journal, Closeable {
         if (JournalState.hasFiles(disk, directory)) {
           JournalState.remove(disk, directory, mark);
         }
+        voided.forEach(VoidEntries::forget);
       }
+    }
+  }
+
+  /** Gives its space to a write that has found the disk full; false if it has none to give. */
+  public boolean releaseSpace() {
+    if (!isMarked || isStopped) {
+      return false;
+    }
+    retryAtNanos = time.monotonicNanos() + RETRY_NANOS;
+    try {
+      purge();
+      return true;
+    } catch (IOException e) {
+      pause(e);
+      return false;
     }
   }
 

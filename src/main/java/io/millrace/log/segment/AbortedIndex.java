@@ -262,6 +262,10 @@ final class AbortedIndex {
     return taken;
   }
 
+  boolean isUnsynced() {
+    return tableChanged;
+  }
+
   /** The index at one moment, with the segments that have changed before. */
   final class Unsynced {
     private final List<AbortedFile> changed;

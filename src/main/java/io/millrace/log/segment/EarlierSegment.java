@@ -111,6 +111,7 @@ public final class EarlierSegment {
       all = all.with(later.leaderEpoch(), later.startOffset());
     }
     state.setEpochs(all);
+    state.pending().requireEpochs();
     return state.pending().areEpochsStored();
   }
 

@@ -145,7 +145,7 @@ final class LogAppender {
     long nowNanos = state.time().monotonicNanos();
     state.window().appended(base, active.windowBase() + position, size, nowNanos);
     state.window().tail().appended(active, position, batch);
-    state.setEpochs(state.epochs().with(BatchHeader.leaderEpoch(batch, at), base));
+    state.epochAppended(BatchHeader.leaderEpoch(batch, at), base);
     state.producers().appended(batch, at, nowNanos);
     if (BatchHeader.isControl(batch, at)) {
       state.markerAppended(base);

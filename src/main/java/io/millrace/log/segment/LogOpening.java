@@ -81,8 +81,7 @@ final class LogOpening {
         disk,
         SegmentFiles.producers(directory, start),
         ProducerSnapshot.encode(opened.producers(), start));
-    // The first record begins an epoch, so its flush syncs the directory; until then an empty
-    // directory is equivalent.
+    disk.syncDirectory(directory);
     return new Opened(
         new SegmentList(List.of(first)),
         EpochTable.EMPTY,

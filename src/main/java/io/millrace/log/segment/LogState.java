@@ -111,6 +111,14 @@ final class LogState {
     }
   }
 
+  /** Notes the epoch of a batch that was appended at this offset. */
+  void epochAppended(int epoch, long offset) {
+    if (epoch != epochs.latest()) {
+      epochs = epochs.with(epoch, offset);
+      pending.epochBegan(epochs, offset);
+    }
+  }
+
   ProducerState producers() {
     return producers;
   }

@@ -14,8 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files to sync before the log's end is durable, in this order: closed segments, the aborted
  * index, producer snapshots, the epoch table, the directory, and last the active segment. A flush
- * syncs all of them, and only then does the durable end move. Invariant: {@code durableEnd <= the
- * log's end}.
+ * syncs all of them, and only then does the durable end move. Invariant: {@code recoveryPoint <=
+ * durableEnd <= the log's end}.
+ *
+ * <p>The flush of a small tail may leave out epochs that have begun, since recovery reads them from
+ * the batches. It does so only above the recovery point, which therefore waits for the table.
  *
  * <p>Threading: the log's owner thread; the flush itself runs once on a pool thread, at most one at
  * a time. Flush, truncation and close exclude each other by this object's monitor, which the owner
@@ -33,6 +36,11 @@ final class PendingSync {
   private final List<Segment> closedSegments = new ArrayList<>();
   private final List<PendingSnapshot> snapshots = new ArrayList<>();
   private @Nullable EpochTable epochs;
+  private boolean areEpochsDue;
+
+  /** The first offset whose epoch is missing in the table on disk. */
+  private long unstoredEpochStart = Long.MAX_VALUE;
+
   private boolean namesChanged;
   private boolean appended;
   private long tailBytes;
@@ -50,6 +58,11 @@ final class PendingSync {
 
   long durableEnd() {
     return durableEnd;
+  }
+
+  long recoveryPoint() {
+    long unstored = running == null ? Long.MAX_VALUE : running.unstoredEpochStart;
+    return Math.min(durableEnd, Math.min(unstoredEpochStart, unstored));
   }
 
   /**
@@ -74,7 +87,7 @@ final class PendingSync {
     return !failed
         && (appended
             || namesChanged
-            || epochs != null
+            || areEpochsDue
             || !closedSegments.isEmpty()
             || !snapshots.isEmpty());
   }
@@ -84,9 +97,10 @@ final class PendingSync {
     return running == null && !isNeeded();
   }
 
-  /** Whether only a few bytes at the end of the active segment wait for a flush. */
-  boolean hasOnlySmallTail() {
-    return tailBytes > 0 && tailBytes <= Journal.MAX_TAIL_BYTES && !namesChanged && epochs == null;
+  /** The size of a small tail of the active segment, if nothing else needs a flush; otherwise 0. */
+  int smallTailBytes() {
+    boolean isAll = !namesChanged && !areEpochsDue && !abortedIndex.isUnsynced();
+    return isAll && tailBytes <= Journal.MAX_TAIL_BYTES ? (int) tailBytes : 0;
   }
 
   void appended(int sizeBytes) {
@@ -100,6 +114,28 @@ final class PendingSync {
 
   void epochsChanged(EpochTable next) {
     epochs = next;
+    areEpochsDue = true;
+  }
+
+  /** An appended batch has begun an epoch at this offset. */
+  void epochBegan(EpochTable next, long offset) {
+    epochs = next;
+    unstoredEpochStart = Math.min(unstoredEpochStart, offset);
+  }
+
+  boolean hasUnstoredEpochs() {
+    return !failed && epochs != null;
+  }
+
+  /** Lets the next flush store the epochs that have begun. */
+  void requireEpochs() {
+    areEpochsDue = epochs != null;
+  }
+
+  private void forgetEpochs() {
+    epochs = null;
+    areEpochsDue = false;
+    unstoredEpochStart = Long.MAX_VALUE;
   }
 
   /** A segment was closed and a new one created. */
@@ -141,7 +177,9 @@ final class PendingSync {
     tailBytes = 0;
     closedSegments.clear();
     snapshots.clear();
-    epochs = null;
+    if (flush.epochs != null) {
+      forgetEpochs();
+    }
     namesChanged = false;
     appended = false;
     running = flush;
@@ -177,6 +215,7 @@ final class PendingSync {
       retryAll();
     }
     appended = true;
+    requireEpochs();
     Flush flush = begin(active, null, Journal.TailSink.NONE);
     flush.sync();
     done(flush.end);
@@ -184,6 +223,7 @@ final class PendingSync {
 
   /** A flush or write failed permanently: the state of all data since the last flush is unknown. */
   void failed() {
+    unstoredEpochStart = recoveryPoint();
     running = null;
     failed = true;
   }
@@ -207,10 +247,16 @@ final class PendingSync {
     if (flush.aborted != null) {
       flush.aborted.retry();
     }
-    epochs = epochs == null ? flush.epochs : epochs;
+    retryEpochs(flush);
     namesChanged |= flush.namesChanged;
     tailBytes = UNKNOWN_BYTES;
     appended = true;
+  }
+
+  private void retryEpochs(Flush flush) {
+    epochs = epochs == null ? flush.epochs : epochs;
+    unstoredEpochStart = Math.min(unstoredEpochStart, flush.unstoredEpochStart);
+    requireEpochs();
   }
 
   /**
@@ -234,13 +280,14 @@ final class PendingSync {
   void truncationFailed() {
     if (running != null) {
       running.ceiling = Math.min(running.ceiling, durableEnd);
+      retryEpochs(running);
     }
   }
 
   /** A truncation has synced everything up to this offset itself. */
   void truncationSynced(long endOffset) {
     closedSegments.clear();
-    epochs = null;
+    forgetEpochs();
     appended = false;
     durableEnd = endOffset;
   }
@@ -254,7 +301,7 @@ final class PendingSync {
     closedSegments.clear();
     snapshots.clear();
     replaceableSnapshot = NONE;
-    epochs = null;
+    forgetEpochs();
     namesChanged = true;
     appended = false;
     durableEnd = offset;
@@ -264,10 +311,12 @@ final class PendingSync {
   }
 
   final class Flush implements LogTask<Long> {
+    private final int smallTailBytes = smallTailBytes();
     private final List<Segment> closedSegments = List.copyOf(PendingSync.this.closedSegments);
     private final List<PendingSnapshot> snapshots = List.copyOf(PendingSync.this.snapshots);
     private final AbortedIndex.@Nullable Unsynced aborted = abortedIndex.takeUnsynced();
-    private final @Nullable EpochTable epochs = PendingSync.this.epochs;
+    private final @Nullable EpochTable epochs = smallTailBytes > 0 ? null : PendingSync.this.epochs;
+    private final long unstoredEpochStart = PendingSync.this.unstoredEpochStart;
     private final boolean namesChanged = PendingSync.this.namesChanged;
     private final @Nullable DiskFile active;
     private final long end;
@@ -277,8 +326,11 @@ final class PendingSync {
 
     private Flush(Segment activeSegment, LogTail.@Nullable Copies copies, Journal.TailSink sink) {
       this.sink = sink;
-      this.tail = hasOnlySmallTail() ? activeSegment.tail((int) tailBytes, copies) : null;
       this.active = appended ? activeSegment.openWriter().orElse(null) : null;
+      this.tail =
+          active != null && smallTailBytes > 0
+              ? activeSegment.tail(active, smallTailBytes, copies)
+              : null;
       this.end = activeSegment.nextOffset();
     }
 

@@ -111,11 +111,12 @@ final class Segment {
     return Optional.ofNullable(writer);
   }
 
-  /** The last bytes of the segment. */
-  Journal.Tail tail(int bytes, LogTail.@Nullable Copies copies) {
+  /** The last bytes of the segment, which were written to this file. */
+  Journal.Tail tail(DiskFile file, int bytes, LogTail.@Nullable Copies copies) {
     int position = sizeBytes - bytes;
     return new Journal.Tail(
         log.path(),
+        file,
         baseOffset,
         position,
         bytes,

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   first segment's base <= startOffset <= endOffset
- *   durableEndOffset <= endOffset
+ *   recoveryPoint <= durableEndOffset <= endOffset
  *   segment[i].nextOffset == segment[i+1].baseOffset
  *   batch[i].lastOffset + 1 == batch[i+1].baseOffset
  *   batch[i].leaderEpoch <= batch[i+1].leaderEpoch
@@ -108,6 +108,11 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public long durableEndOffset() {
     return Math.min(state.pending().durableEnd(), endOffset());
+  }
+
+  @Override
+  public long recoveryPoint() {
+    return Math.min(state.pending().recoveryPoint(), endOffset());
   }
 
   @Override
@@ -229,20 +234,36 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
-  public boolean hasOnlySmallTail() {
-    return needsFlush() && state.pending().hasOnlySmallTail();
+  public int smallTailBytes() {
+    return needsFlush() && !isSnapshotDue() ? state.pending().smallTailBytes() : 0;
+  }
+
+  private boolean isSnapshotDue() {
+    return endPosition() - bytesAtSnapshot >= SNAPSHOT_EVERY_BYTES;
+  }
+
+  @Override
+  public boolean hasUnstoredEpochs() {
+    return !closed && !truncation.isRunning() && state.pending().hasUnstoredEpochs();
+  }
+
+  @Override
+  public void requireEpochs() {
+    if (hasUnstoredEpochs()) {
+      state.pending().requireEpochs();
+    }
   }
 
   @Override
   public LogTask<Long> beginFlush() {
+    requireEpochs();
     return beginFlush(Journal.TailSink.NONE);
   }
 
   @Override
   public LogTask<Long> beginFlush(Journal.TailSink sink) {
-    long position = endPosition();
-    if (position - bytesAtSnapshot >= SNAPSHOT_EVERY_BYTES) {
-      bytesAtSnapshot = position;
+    if (isSnapshotDue()) {
+      bytesAtSnapshot = endPosition();
       long end = state.endOffset();
       state.pending().snapshot(end, ProducerSnapshot.encode(state.producers(), end));
     }

@@ -62,10 +62,10 @@ public final class LogSettings {
               "Size of the file 'reserve', whose space lets checkpoints and a start succeed on a"
                   + " full disk; 100 bytes per partition or more.");
   public static final Setting<Integer> LOG_WRITE_JOURNAL_BYTES =
-      Setting.integer("log.write.journal.bytes", 134_217_728, 0, 1 << 30)
+      Setting.integer("log.write.journal.bytes", 1 << 30, 0, 1 << 30)
           .doc(
-              "Size of the write-ahead log that lets partitions with flush.mode=ack share an"
-                  + " fsync; created on first use. 0 to disable.");
+              "Maximum size of the write-ahead log, which lets partitions share an fsync. It grows"
+                  + " with the write rate. 0 to disable.");
   public static final Setting<Long> QUEUE_AUTO_RETENTION_MS =
       Setting.longInteger("queue.auto.retention.ms", 3_888_000_000L, 0, Long.MAX_VALUE)
           .live(SettingScope.CLUSTER)

@@ -22,7 +22,8 @@ public final class ServerSettings {
           .doc("Number of shards that the partitions are divided into; 0 for one per event loop.");
   public static final Setting<Integer> BACKGROUND_THREADS =
       Setting.integer("background.threads", 4, 1, 256)
-          .doc("Number of threads for fsync, retention, deletes and other blocking work.");
+          .doc(
+              "Number of threads for background fsyncs, retention, deletes and other blocking work.");
   public static final Setting<Integer> RECOVERY_THREADS =
       Setting.integer("num.recovery.threads.per.data.dir", 2, 1, 256)
           .doc("Number of threads that open and recover partitions at start.");

@@ -103,12 +103,12 @@ public final class TopicSettings {
               "Number of records after which a partition is fsynced before flush.ms; 1 means"
                   + " flush.mode=ack.");
   public static final Setting<FlushMode> FLUSH_MODE =
-      Setting.choice("flush.mode", FlushMode.ASYNC)
+      Setting.choice("flush.mode", FlushMode.ACK)
           .in(SAFETY)
           .notInKafka()
           .doc(
-              "Durability. ack: a write is acknowledged after its fsync (group commit); async:"
-                  + " fsync runs in the background.");
+              "ack: fsync before acknowledging; async: fsync later. The default is async if"
+                  + " flush.ms is set to 1000 or more, or flush.messages above 1.");
   public static final Setting<Integer> MIN_INSYNC_REPLICAS =
       Setting.integerOrAuto("min.insync.replicas", Short.MAX_VALUE)
           .in(SAFETY)
@@ -387,11 +387,6 @@ public final class TopicSettings {
   public static int segmentBytes(SettingValues settings) {
     int internal = settings.get(INTERNAL_SEGMENT_BYTES);
     return internal > 0 ? internal : settings.get(SEGMENT_BYTES);
-  }
-
-  /** Whether a write is acknowledged only once it is fsynced. */
-  public static boolean flushesBeforeAck(SettingValues settings) {
-    return settings.get(FLUSH_MODE) == FlushMode.ACK || settings.get(FLUSH_MESSAGES) == 1;
   }
 
   /** The sentence for a request that needs the key index of a topic that has none. */

@@ -3,6 +3,7 @@ package io.millrace.model.image;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.FlushModes;
 import io.millrace.model.config.LiveSettings;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.LoggerSettings.LogLevel;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -138,12 +140,21 @@ public final class NodeSettings {
 
   /** The values that a broker setting has at each source; the first is in force. */
   public List<SettingLevel> levels(Setting<?> setting) {
-    return levels(setting.name(), setting);
+    return levels(setting.name(), setting.defaultText());
   }
 
   /** As {@link #levels(Setting)}, for the default of a topic setting. */
   public List<SettingLevel> levelsOfTopicDefault(Setting<?> setting) {
-    return levels(TopicDefaults.brokerWide(setting), setting);
+    return levelsOfTopicDefault(setting, topicDefaults());
+  }
+
+  /** The default of flush.mode depends on the other settings in force. */
+  private List<SettingLevel> levelsOfTopicDefault(Setting<?> setting, SettingValues inForce) {
+    String defaultText =
+        setting == TopicSettings.FLUSH_MODE
+            ? FlushModes.defaultOf(inForce).name().toLowerCase(Locale.ROOT)
+            : setting.defaultText();
+    return levels(TopicDefaults.brokerWide(setting), defaultText);
   }
 
   /** As {@link #levels(Setting)}, for a setting of this topic. */
@@ -156,13 +167,14 @@ public final class NodeSettings {
                 topicDefaults(),
                 images.get().metadataVersion())
             ? List.of(new SettingLevel(SettingSource.DEFAULT, setting.defaultText()))
-            : levelsOfTopicDefault(setting);
+            : levelsOfTopicDefault(setting, ofTopic(topic));
     return withOwn(SettingSource.TOPIC, topic.settings(), setting, ofBroker);
   }
 
   /** As {@link #levels(Setting)}, for a setting of this group. */
   public List<SettingLevel> levels(GroupImage group, Setting<?> setting) {
-    List<SettingLevel> ofBroker = levels(OwnGroupSettings.brokerWide(setting), setting);
+    List<SettingLevel> ofBroker =
+        levels(OwnGroupSettings.brokerWide(setting), setting.defaultText());
     return withOwn(SettingSource.GROUP, group.settings(), setting, ofBroker);
   }
 
@@ -174,7 +186,7 @@ public final class NodeSettings {
         : Stream.concat(Stream.of(new SettingLevel(source, text)), ofBroker.stream()).toList();
   }
 
-  private List<SettingLevel> levels(String brokerName, Setting<?> setting) {
+  private List<SettingLevel> levels(String brokerName, String defaultText) {
     List<SettingLevel> levels = new ArrayList<>();
     values()
         .layers()
@@ -185,7 +197,7 @@ public final class NodeSettings {
                 levels.add(new SettingLevel(source, text));
               }
             });
-    levels.add(new SettingLevel(SettingSource.DEFAULT, setting.defaultText()));
+    levels.add(new SettingLevel(SettingSource.DEFAULT, defaultText));
     return List.copyOf(levels);
   }
 

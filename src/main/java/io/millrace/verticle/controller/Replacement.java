@@ -1,6 +1,7 @@
 package io.millrace.verticle.controller;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.config.FlushModes;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
@@ -28,7 +29,7 @@ record Replacement(NodeId node, ClusterImage image, NodeSettings settings) {
   boolean helps(Predicate<NodeId> isHealthy, boolean onlySyncsWait) {
     for (TopicImage topic : image.topics()) {
       SettingValues ofTopic = settings.ofTopic(topic);
-      if (onlySyncsWait && !TopicSettings.flushesBeforeAck(ofTopic)) {
+      if (onlySyncsWait && !FlushModes.flushesBeforeAck(ofTopic)) {
         continue;
       }
       for (PartitionImage partition : topic.partitions()) {

@@ -4,6 +4,7 @@ import io.millrace.log.Journal;
 import io.millrace.log.Workers;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
+import io.millrace.partition.Partition;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -21,13 +22,14 @@ import org.slf4j.LoggerFactory;
  * The scheduler of fsyncs for a shard's partitions. An fsync starts at once if writes are
  * acknowledged only after it, otherwise when {@code flush.ms} has passed, longest due first. The
  * number of concurrent fsyncs is limited; records written meanwhile are covered by the partition's
- * next one. Small writes whose acknowledgements wait go to {@link JointFlushes}.
+ * next one. Small writes whose acknowledgements wait go to {@link JointFlushes}. Other awaited
+ * fsyncs have threads of their own, so none waits behind those in the background.
  *
  * <p>A partition that was written to keeps its file open. If there are more open files than
  * allowed, all dirty partitions are flushed as soon as possible, and the files that have been clean
  * longest are closed.
  *
- * <p>Threading: the shard's thread.
+ * <p>Threading: the shard's thread. {@link #afterEvent} must follow each event.
  */
 final class FlushScheduler {
   private static final Logger LOGGER = LoggerFactory.getLogger(FlushScheduler.class);
@@ -42,6 +44,7 @@ final class FlushScheduler {
   private final Metrics.Timer delay;
   private final AppendFiles files;
   private final Workers pool;
+  private final Workers awaitedPool;
   private final @Nullable JointFlushes joint;
 
   /** The partitions with unflushed writes, oldest write first. */
@@ -52,7 +55,15 @@ final class FlushScheduler {
   /** Partitions that are flushed and still have an open file, longest clean first. */
   private final Set<HostedPartition> clean = new LinkedHashSet<>();
 
+  /** Partitions whose acknowledgements wait for an fsync of their own. */
+  private final TopicTurns awaited = new TopicTurns();
+
+  /** Partitions whose flushes have left out new leader epochs, oldest first. */
+  private final Set<HostedPartition> withUnstoredEpochs = new LinkedHashSet<>();
+
   private int inFlight;
+  private int awaitedInFlight;
+  private boolean isJointsTurn;
   private int flushingFiles;
   private long groupLimit = 1;
   private int countedFiles;
@@ -69,9 +80,9 @@ final class FlushScheduler {
   }
 
   /**
-   * @param maxInFlight the most concurrent fsyncs
+   * @param maxInFlight the most concurrent fsyncs in the background
    * @param files the node's count of partitions with a file open for appends
-   * @param joint null without a journal; otherwise {@link #afterEvent} must follow each event
+   * @param joint null without a journal
    */
   FlushScheduler(
       TimeSource time,
@@ -81,6 +92,7 @@ final class FlushScheduler {
       Tasks tasks,
       @Nullable JointFlushes joint) {
     this.pool = tasks.on(Tasks.Pool.FLUSH);
+    this.awaitedPool = tasks.on(Tasks.Pool.AWAITED_FLUSH);
     this.joint = joint;
     this.time = time;
     this.files = files;
@@ -91,7 +103,7 @@ final class FlushScheduler {
             "Latency from a write to the end of the fsync that covers it.");
   }
 
-  /** Starts one fsync for the partitions that the last events have written to. */
+  /** Starts the awaited fsyncs of the partitions that the last events have written to. */
   void afterEvent() {
     List<HostedPartition> alone = joint == null ? List.of() : joint.start(this::beginIn);
     for (HostedPartition hosted : alone) {
@@ -99,12 +111,37 @@ final class FlushScheduler {
         beginOrSchedule(hosted);
       }
     }
+    beginAwaited();
+  }
+
+  private void beginAwaited() {
+    while (awaitedInFlight < Tasks.MAX_AWAITED_FLUSHES) {
+      HostedPartition next =
+          joint != null && (isJointsTurn || awaited.isEmpty()) ? joint.nextWithoutRoom() : null;
+      isJointsTurn = next == null;
+      if (next == null && awaited.isEmpty()) {
+        return;
+      }
+      next = next == null ? awaited.remove() : next;
+      if (!next.isClosing() && next.partition().isFlushDue()) {
+        beginAlone(next);
+      } else {
+        touched(next);
+      }
+    }
+  }
+
+  private void beginAlone(HostedPartition hosted) {
+    FlushGroup group = new FlushGroup();
+    beginIn(hosted, group, Journal.TailSink.NONE);
+    awaitedInFlight++;
+    group.start(awaitedPool, () -> {}, () -> awaitedInFlight--);
   }
 
   /** Called when the partition may have been written to, or its fsync may be due earlier. */
   void touched(HostedPartition hosted) {
-    if (!hosted.partition().isDirty() || hosted.isClosing()) {
-      return;
+    if (!hosted.partition().isDirty() || hosted.isClosing() || hosted.isFlushing()) {
+      return; // The end of a flush calls this again.
     }
     clean.remove(hosted);
     if (joint != null && joint.offer(hosted)) {
@@ -115,7 +152,11 @@ final class FlushScheduler {
   }
 
   private void beginOrSchedule(HostedPartition hosted) {
-    if (inFlight < maxInFlight && hosted.partition().isFlushDue()) {
+    boolean isDue = hosted.partition().isFlushDue();
+    if (isDue && hosted.partition().isFlushAwaited()) {
+      unschedule(hosted);
+      awaited.add(hosted);
+    } else if (isDue && inFlight < maxInFlight) {
       begin(hosted);
     } else {
       schedule(hosted);
@@ -157,11 +198,13 @@ final class FlushScheduler {
   void forget(HostedPartition hosted) {
     unschedule(hosted);
     clean.remove(hosted);
+    withUnstoredEpochs.remove(hosted);
   }
 
   private int tooManyOpen() {
     int before = countedFiles;
-    countedFiles = dirty.size() + flushingFiles + clean.size() + (joint == null ? 0 : joint.size());
+    int awaitedFiles = awaited.size() + awaitedInFlight + (joint == null ? 0 : joint.size());
+    countedFiles = dirty.size() + flushingFiles + clean.size() + awaitedFiles;
     return files.update(before, countedFiles);
   }
 
@@ -176,12 +219,29 @@ final class FlushScheduler {
   /** Starts the fsyncs that are due. */
   void run() {
     closeLongestClean();
+    storeEpochs();
     while (inFlight < maxInFlight) {
       HostedPartition due = tooManyOpen() > 0 ? oldestToClose() : longestDue();
       if (due == null) {
         return;
       }
       begin(due);
+    }
+  }
+
+  /** Each costs its partition two more fsyncs, so only a few do it at a time. */
+  private void storeEpochs() {
+    Iterator<HostedPartition> oldestFirst = withUnstoredEpochs.iterator();
+    for (int left = maxInFlight; left > 0 && oldestFirst.hasNext(); left--) {
+      HostedPartition hosted = oldestFirst.next();
+      Partition partition = hosted.partition();
+      if (partition.offline().isEmpty() && partition.log().hasUnstoredEpochs()) {
+        partition.log().requireEpochs();
+        partition.requestFlush();
+        touched(hosted);
+      } else if (!hosted.isFlushing()) {
+        oldestFirst.remove();
+      }
     }
   }
 
@@ -248,7 +308,7 @@ final class FlushScheduler {
   }
 
   private static boolean mayShareTask(HostedPartition hosted) {
-    return !hosted.partition().isFlushAwaited() && hosted.partition().log().hasOnlySmallTail();
+    return !hosted.partition().isFlushAwaited() && hosted.partition().log().smallTailBytes() > 0;
   }
 
   private void beginIn(HostedPartition hosted, Workers group, Journal.TailSink sink) {
@@ -263,6 +323,11 @@ final class FlushScheduler {
     hosted.partition().onFlushed(durableEndOffset);
     if (!hosted.isClosing()) {
       clean.add(hosted);
+      if (hosted.partition().log().hasUnstoredEpochs()) {
+        withUnstoredEpochs.add(hosted);
+      } else {
+        withUnstoredEpochs.remove(hosted);
+      }
     }
     touched(hosted);
   }

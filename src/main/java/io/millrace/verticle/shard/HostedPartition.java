@@ -66,6 +66,10 @@ final class HostedPartition {
     return closing;
   }
 
+  boolean isFlushing() {
+    return flushing;
+  }
+
   /** Runs a flush that is due, on workers that sync the sink before they report it as done. */
   void flush(
       Workers workers,

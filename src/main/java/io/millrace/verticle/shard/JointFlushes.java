@@ -5,27 +5,30 @@ import io.millrace.log.LogTask;
 import io.millrace.log.Workers;
 import io.millrace.partition.Partition;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The flushes of a shard that share one fsync of the {@link Journal}: small writes whose
  * acknowledgements wait. One group runs at a time, and the next gathers meanwhile. A partition that
- * is alone on the node syncs its segment.
+ * is alone on the node syncs its segment. While the journal is full, the partitions keep waiting,
+ * and are handed out to be synced alone.
  *
  * <p>Threading: the shard's thread.
  */
 final class JointFlushes {
   private static final Logger LOG = LoggerFactory.getLogger(JointFlushes.class);
 
+  /** The limit of a group, all of which a write must wait for if it has just missed it. */
+  private static final int GROUP_BYTES = 4 << 20;
+
   private final Journal journal;
   private final Workers workers;
   private final AtomicInteger runningOnNode;
-  private final Set<HostedPartition> waiting = new LinkedHashSet<>();
+  private final TopicTurns waiting = new TopicTurns();
   private int running;
 
   /** The scheduler's way to begin the flush of one partition. */
@@ -55,7 +58,7 @@ final class JointFlushes {
     Partition partition = hosted.partition();
     return partition.isFlushAwaited()
         && !hosted.isClosing()
-        && partition.log().hasOnlySmallTail()
+        && partition.log().smallTailBytes() > 0
         && partition.isFlushDue();
   }
 
@@ -70,21 +73,24 @@ final class JointFlushes {
       return List.of();
     }
     boolean isLone = waiting.size() + runningOnNode.get() == 1;
-    boolean mayJoin = waiting.size() == 1 || journal.isReady();
+    long roomBytes = isLone ? GROUP_BYTES : Math.min(GROUP_BYTES, journal.roomBytes());
     Journal.Commit commit = journal.begin();
     FlushGroup group = new FlushGroup();
     List<HostedPartition> others = new ArrayList<>();
-    for (HostedPartition hosted : waiting) {
-      if (mayJoin && fits(hosted)) {
-        starter.begin(
-            hosted,
-            group,
-            isLone ? Journal.TailSink.NONE : commit.sinkFor(hosted.partition().id()));
-      } else {
-        others.add(hosted);
+    for (HostedPartition next = waiting.peek(); next != null; next = waiting.peek()) {
+      if (!fits(next)) {
+        others.add(waiting.remove());
+        continue;
       }
+      roomBytes -= next.partition().log().smallTailBytes();
+      if (roomBytes < 0) {
+        break;
+      }
+      starter.begin(
+          waiting.remove(),
+          group,
+          isLone ? Journal.TailSink.NONE : commit.sinkFor(next.partition().id()));
     }
-    waiting.clear();
     running = group.size();
     if (running > 0) {
       runningOnNode.addAndGet(running);
@@ -94,6 +100,11 @@ final class JointFlushes {
       journal.maintenance().ifPresent(this::maintain);
     }
     return others;
+  }
+
+  /** After {@link #start}, removes a partition for which it had no room; null if there is none. */
+  @Nullable HostedPartition nextWithoutRoom() {
+    return running == 0 && !waiting.isEmpty() ? waiting.remove() : null;
   }
 
   private void maintain(LogTask<Boolean> task) {

@@ -155,7 +155,7 @@ final class Shard {
         environment
             .logs()
             .journal()
-            .map(journal -> new JointFlushes(journal, tasks.on(Tasks.Pool.FLUSH), running))
+            .map(journal -> new JointFlushes(journal, tasks.on(Tasks.Pool.JOURNAL), running))
             .orElse(null));
   }
 

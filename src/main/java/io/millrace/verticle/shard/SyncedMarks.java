@@ -2,7 +2,7 @@ package io.millrace.verticle.shard;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.model.Feature;
-import io.millrace.model.config.TopicSettings;
+import io.millrace.model.config.FlushModes;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.partition.Partition;
@@ -86,7 +86,7 @@ final class SyncedMarks implements ShardListener {
   }
 
   private boolean isWanted(Partition partition) {
-    return TopicSettings.flushesBeforeAck(partition.settings()) && isInCluster();
+    return FlushModes.flushesBeforeAck(partition.settings()) && isInCluster();
   }
 
   /** A log is synced when it is opened, so nothing unsynced has counted before its first pin. */

@@ -10,12 +10,20 @@ import java.util.function.Consumer;
  * shard's thread, after {@link #run} has returned.
  */
 interface Tasks {
+  /** The most awaited fsyncs of single partitions that run at once; a disk overlaps them. */
+  int MAX_AWAITED_FLUSHES = 32;
+
   /** The thread pools by purpose, so that a slow fsync does not delay reads. */
   enum Pool {
     READ,
     /** Validation and compression of records before their append. */
     PREPARE,
+    /** Fsyncs in the background. */
     FLUSH,
+    /** Fsyncs of single partitions for which acknowledgements wait. */
+    AWAITED_FLUSH,
+    /** One group of {@link JointFlushes} for each shard, and the upkeep of the journal. */
+    JOURNAL,
     MAINTENANCE,
     RECOVERY,
     UPLOAD,

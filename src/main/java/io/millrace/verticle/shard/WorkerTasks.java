@@ -47,6 +47,8 @@ final class WorkerTasks implements Tasks, AutoCloseable {
     executors.put(Pool.READ, pool(vertx, "log-read", settings.get(LogSettings.LOG_READ_THREADS)));
     executors.put(Pool.PREPARE, pool(vertx, "log-prepare", limits.shards() + 1));
     executors.put(Pool.FLUSH, pool(vertx, "log-flush", background));
+    executors.put(Pool.AWAITED_FLUSH, pool(vertx, "log-flush-ack", MAX_AWAITED_FLUSHES));
+    executors.put(Pool.JOURNAL, pool(vertx, "log-journal", limits.shards() + 1));
     executors.put(Pool.MAINTENANCE, pool(vertx, "log-maintenance", background));
     executors.put(
         Pool.RECOVERY, pool(vertx, "log-recovery", settings.get(ServerSettings.RECOVERY_THREADS)));

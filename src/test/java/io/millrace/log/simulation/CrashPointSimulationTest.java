@@ -155,7 +155,7 @@ final class CrashPointSimulationTest {
 
     // then
     assertThat(journal.savedByReplay).isGreaterThan(100);
-    assertThat(own).hasSize(11);
+    assertThat(own).hasSize(12);
     for (String site : own) {
       JournalCrashes without = new JournalCrashes(one -> one.site().equals(site));
       assertThatThrownBy(without::run, site).isInstanceOf(AssertionError.class);

@@ -31,8 +31,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Logs that share the journal while they are written, rolled, truncated and removed. The machine
- * stops before each operation of the disk, and once more after the replay.
+ * Logs that share the journal while they are written, rolled, truncated and removed, and while
+ * their leader epochs change. The machine stops before each operation of the disk, and once more
+ * after the replay.
  */
 final class JournalCrashes {
   private static final Path ROOT = Path.of("/data");
@@ -52,12 +53,14 @@ final class JournalCrashes {
   private final List<Expected> logs = new ArrayList<>();
   private DataDirectory data;
   private int values;
+  private int rounds;
 
   /** A log must be a prefix of what was written, with at least the acknowledged records. */
   private static final class Expected {
     final PartitionId id;
     final List<String> written = new ArrayList<>();
     int acknowledged;
+    long recoveryPoint;
     SegmentedLog log;
 
     Expected(int number) {
@@ -112,22 +115,25 @@ final class JournalCrashes {
     assertThat(identity(disk)).contains("version=1");
   }
 
-  private void write(int rounds) throws IOException {
+  private void write(int count) throws IOException {
     Journal journal = data.journal().orElseThrow();
-    for (int round = 0; round < rounds; round++) {
+    for (int last = rounds + count; rounds < last; rounds++) {
       journal.maintenance().ifPresent(Batches::run);
       Journal.Commit commit = journal.begin();
       for (Expected each : logs) {
         String value = "%0300d".formatted(values++);
         each.written.add(value);
-        each.log.append(Batches.of(SimulatedMachine.NOW_MS, value), 0);
+        each.log.append(Batches.of(SimulatedMachine.NOW_MS, value), rounds / 3);
         each.log.beginFlush(commit.sinkFor(each.id)).run();
       }
       commit.sync();
       for (Expected each : logs) {
         each.log.flushed(each.written.size());
         each.acknowledged = each.written.size();
-        each.log.closeIdleFiles();
+        each.recoveryPoint = each.log.recoveryPoint();
+        if (rounds % 2 == each.id.partition()) {
+          each.log.closeIdleFiles();
+        }
       }
     }
   }
@@ -135,6 +141,7 @@ final class JournalCrashes {
   private void truncate(Expected one) throws IOException {
     SimulatedDisk older = disk.afterKill();
     one.acknowledged -= 2;
+    one.recoveryPoint = Math.min(one.recoveryPoint, one.acknowledged);
     one.log.truncateTo(one.acknowledged, Removal.Cut.DIVERGED).run();
     one.written.subList(one.acknowledged, one.written.size()).clear();
     SimulatedDisk found = disk.afterPowerLoss(Loss.ALL_DROPPED, 0);
@@ -154,6 +161,7 @@ final class JournalCrashes {
   private void replace(Expected one) throws IOException {
     one.log.close().run();
     one.acknowledged = 0;
+    one.recoveryPoint = 0;
     data.deletePartition(one.id);
     one.written.clear();
     data.removeDeleted();
@@ -211,7 +219,9 @@ final class JournalCrashes {
     DataDirectory last = DataDirectory.open(second, ROOT, new SimulatedMachine("third"));
     assertThat(last.replay().gaps()).isEmpty();
     for (Expected each : logs) {
-      List<String> read = Batches.valuesFrom(open(last, each.id), 0);
+      SegmentedLog log = open(last, each.id, each.recoveryPoint);
+      assertThat(log.damage()).isEmpty();
+      List<String> read = Batches.valuesFrom(log, 0);
       assertThat(read.size()).isBetween(each.acknowledged, each.written.size());
       assertThat(read).isEqualTo(each.written.subList(0, read.size()));
     }
@@ -236,6 +246,11 @@ final class JournalCrashes {
   }
 
   private static SegmentedLog open(DataDirectory in, PartitionId id) throws IOException {
+    return open(in, id, OpenRequest.UNKNOWN_OFFSET);
+  }
+
+  private static SegmentedLog open(DataDirectory in, PartitionId id, long recoveryPoint)
+      throws IOException {
     TopicPartition name = new TopicPartition(new TopicName("orders"), id.partition());
     return SegmentedLog.open(
         new OpenRequest(
@@ -247,7 +262,7 @@ final class JournalCrashes {
             LogLimits.DEFAULTS,
             new SimulatedMachine("any"),
             in.previousStop().toLastStop(),
-            OpenRequest.UNKNOWN_OFFSET,
+            recoveryPoint,
             0));
   }
 }

@@ -434,7 +434,7 @@ final class JournalLossTest {
     node.losePower();
 
     // then
-    assertThat(node.directory.journal().orElseThrow().isReady()).isFalse();
+    assertThat(node.directory.journal().orElseThrow().roomBytes()).isZero();
     assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 39));
   }
 

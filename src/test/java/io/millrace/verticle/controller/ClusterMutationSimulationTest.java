@@ -101,7 +101,7 @@ class ClusterMutationSimulationTest {
         known(
             "the fsync is left out",
             "partition/Partition",
-            "    return log.beginFlush(sink);",
+            "    return isAwaited ? log.beginFlush(sink) : log.beginFlush();",
             "    log.beginFlush(sink);\n    return log::endOffset;",
             1),
         known(

@@ -124,15 +124,11 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
     if (seed % 2 == 0) {
       log.useTinyEntries();
     }
+    String ack = seed % 3 == 0 ? "ack" : ""; // An empty text leaves it to the default.
     topicSettings =
         TopicSettings.of(
-            Map.of(
-                "min.insync.replicas",
-                Integer.toString(minInSync),
-                "flush.ms",
-                "300",
-                "flush.mode",
-                ackMode ? "ack" : "async"));
+                Map.of("min.insync.replicas", Integer.toString(minInSync), "flush.ms", "300"))
+            .with(Map.of("flush.mode", ackMode ? ack : "async"));
     for (int i = 0; i < NODES; i++) {
       nodes.put(new NodeId(i), new ClusterNode(this, new NodeId(i)));
     }

@@ -65,7 +65,7 @@ class HostedPartitionTest {
     InMemoryLog log = new InMemoryLog();
     HostedPartition hosted = hosted(log, Map.of("flush.mode", "ack"));
     append(hosted);
-    flushes.touched(hosted);
+    touch(hosted);
     assertThat(tasks.waiting()).isEqualTo(1);
 
     // when
@@ -86,17 +86,18 @@ class HostedPartitionTest {
     InMemoryLog log = new InMemoryLog();
     HostedPartition hosted = hosted(log, Map.of("flush.mode", "ack"));
     List<BatchResult> answers = append(hosted);
-    flushes.touched(hosted);
+    touch(hosted);
 
     // when
     for (int i = 0; i < 10; i++) {
       answers.addAll(append(hosted));
-      flushes.touched(hosted);
+      touch(hosted);
     }
 
     // then
     assertThat(tasks.waiting()).as("one at a time").isEqualTo(1);
     tasks.runNext();
+    flushes.afterEvent();
     assertThat(log.durableEndOffset()).isEqualTo(1);
     assertThat(tasks.waiting()).as("one for all ten").isEqualTo(1);
     tasks.runNext();
@@ -109,9 +110,9 @@ class HostedPartitionTest {
     // given
     List<InMemoryLog> logs = List.of(new InMemoryLog(), new InMemoryLog(), new InMemoryLog());
     for (InMemoryLog log : logs) {
-      HostedPartition hosted = hosted(log, Map.of("flush.ms", "100"));
+      HostedPartition hosted = hosted(log, Map.of("flush.mode", "async", "flush.ms", "100"));
       append(hosted);
-      flushes.touched(hosted);
+      touch(hosted);
       time.advanceMs(10);
     }
     assertThat(tasks.waiting()).isZero();
@@ -136,14 +137,16 @@ class HostedPartitionTest {
     List<String> delays = List.of(Long.toString(Long.MAX_VALUE), "500", "100");
     List<HostedPartition> all = new ArrayList<>();
     for (int i = 0; i < logs.size(); i++) {
-      all.add(hosted(logs.get(i), Map.of("flush.ms", delays.get(i))));
+      all.add(hosted(logs.get(i), Map.of("flush.mode", "async", "flush.ms", delays.get(i))));
       append(all.get(i));
       flushes.touched(all.get(i));
     }
     List<List<Long>> durable = new ArrayList<>();
 
     // when
-    all.get(2).partition().follow(LED, TopicSettings.of(Map.of("flush.ms", "200")));
+    all.get(2)
+        .partition()
+        .follow(LED, TopicSettings.of(Map.of("flush.mode", "async", "flush.ms", "200")));
     for (int step = 0; step < 4; step++) {
       time.advanceMs(150);
       flushes.run();
@@ -162,7 +165,7 @@ class HostedPartitionTest {
     // given
     HostedPartition hosted = hosted(new InMemoryLog(), Map.of("flush.mode", "ack"));
     List<BatchResult> answers = append(hosted);
-    flushes.touched(hosted);
+    touch(hosted);
 
     // when
     tasks.failNext(new IOException("EIO"));
@@ -170,7 +173,7 @@ class HostedPartitionTest {
     // then
     assertThat(hosted.partition().offline()).contains("EIO");
     assertThat(answers).extracting(BatchResult::error).containsExactly(ErrorCode.UNKNOWN_OUTCOME);
-    flushes.touched(hosted);
+    touch(hosted);
     flushes.run();
     assertThat(tasks.waiting()).as("never retried").isZero();
   }
@@ -181,7 +184,7 @@ class HostedPartitionTest {
     InMemoryLog log = new InMemoryLog();
     HostedPartition hosted = hosted(log, Map.of("flush.mode", "ack"));
     List<BatchResult> answers = append(hosted);
-    flushes.touched(hosted);
+    touch(hosted);
 
     // when
     tasks.failNext(new DiskFullException("no space", new IOException("ENOSPC")));
@@ -218,6 +221,11 @@ class HostedPartitionTest {
     assertThat(logs.get(2).durableEndOffset() + logs.get(0).durableEndOffset())
         .as("flushed though it was not due")
         .isPositive();
+  }
+
+  private void touch(HostedPartition hosted) {
+    flushes.touched(hosted);
+    flushes.afterEvent();
   }
 
   private void maintain(HostedPartition hosted, String name) {

@@ -1,5 +1,6 @@
 package io.millrace.verticle.shard;
 
+import static io.millrace.verticle.shard.Tasks.Pool.AWAITED_FLUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Batches;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The fsyncs and answers of writes to three partitions with flush.mode=ack. */
+/** The fsyncs and answers of writes to three partitions with the default flush.mode. */
 final class JointFlushesTest {
   private static final NodeId SELF = new NodeId(1);
   private static final Path ROOT = Path.of("/data");
@@ -48,16 +49,17 @@ final class JointFlushesTest {
   private final QueuedTasks tasks = new QueuedTasks();
   private final ManualTime time = new ManualTime();
   private final AtomicInteger runningOnNode = new AtomicInteger();
+  private DataDirectory data;
   private FlushScheduler flushes;
   private final List<HostedPartition> partitions = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
 
-  /** The first write begins an epoch, the second creates the journal, the third is listed in it. */
+  /** The first write creates the journal, and the second is listed in it. */
   @BeforeEach
   void start() throws IOException {
-    DataDirectory data = DataDirectory.open(disk, ROOT, new SimulatedMachine("boot"));
+    data = DataDirectory.open(disk, ROOT, new SimulatedMachine("boot"));
     data.establish(new DirectoryIdentity("c", SELF, "d"));
-    data.useJournal(20 << 20, 0, time);
+    data.useJournal(40 << 20, 0, time);
     flushes =
         new FlushScheduler(
             time,
@@ -66,12 +68,15 @@ final class JointFlushesTest {
             new AppendFiles(() -> 100, 1),
             tasks,
             new JointFlushes(
-                data.journal().orElseThrow(), tasks.on(Tasks.Pool.FLUSH), runningOnNode));
+                data.journal().orElseThrow(), tasks.on(Tasks.Pool.JOURNAL), runningOnNode));
     for (int number = 0; number < 3; number++) {
-      partitions.add(host(data, number));
+      partitions.add(host("orders", number));
     }
     for (int round = 0; round < 3; round++) {
       write(3, 10);
+      finish();
+      flushes.run();
+      flushes.afterEvent();
       finish();
     }
     assertThat(events).hasSize(9).containsOnly("NONE");
@@ -115,6 +120,7 @@ final class JointFlushesTest {
   void shouldSyncTheSegmentsOfALargeGenerationAfterTwoSeconds(
       int writes, int ageMs, boolean isReleased) {
     // given
+    growBothFiles();
     for (int i = 0; i < writes; i++) {
       write(3, 250_000);
       finish();
@@ -128,6 +134,100 @@ final class JointFlushesTest {
 
     // then
     assertThat(events.contains("orders-0")).isEqualTo(isReleased);
+  }
+
+  private void growBothFiles() {
+    while (events.stream().filter("orders-0"::equals).count() < 2) {
+      write(3, 250_000);
+      finish();
+    }
+  }
+
+  @Test
+  void shouldAnswerTheFirstWritesOfAnEpochAfterOneFsync() {
+    // given
+    beginEpoch(2);
+
+    // when
+    write(3, 10);
+    finish();
+
+    // then
+    assertThat(events).containsExactly("write-journal.0", "NONE", "NONE", "NONE");
+    assertThat(recoveryPoints()).containsExactly(3L, 3L, 3L);
+  }
+
+  @Test
+  void shouldStoreAFewEpochsAtATimeAlthoughWritesGoOn() {
+    // given
+    beginEpoch(2);
+    write(3, 10);
+    finish();
+
+    // when
+    write(3, 10);
+    flushes.run();
+    finish();
+
+    // then
+    assertThat(recoveryPoints()).containsExactly(5L, 5L, 3L);
+    flushes.run();
+    flushes.afterEvent();
+    finish();
+    assertThat(recoveryPoints()).containsExactly(5L, 5L, 5L);
+  }
+
+  private void beginEpoch(int epoch) {
+    for (HostedPartition hosted : partitions) {
+      Partition partition = hosted.partition();
+      partition.follow(led(partition.id().partition(), epoch), partition.settings());
+    }
+  }
+
+  private List<Long> recoveryPoints() {
+    return partitions.stream().map(each -> each.partition().progress().durableEndOffset()).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a backlog for the journal, 100000, false",
+    "large writes, 300000, false",
+    "no journal, 10, true"
+  })
+  void shouldNotLetAQuietTopicWaitForAllPartitionsOfABusyOne(
+      String load, int valueBytes, boolean isDiskFull) throws IOException {
+    // given
+    for (int number = partitions.size(); number < 4 * Tasks.MAX_AWAITED_FLUSHES; number++) {
+      partitions.add(host("orders", number));
+    }
+    HostedPartition quiet = host("quiet", 0);
+    if (isDiskFull) {
+      assertThat(data.spareSpace().release()).isTrue();
+    }
+    write(partitions.size(), valueBytes);
+
+    // when
+    append(quiet, 10, "quiet ");
+    flushes.afterEvent();
+    finish();
+
+    // then
+    List<String> answers = events.stream().filter(event -> event.endsWith("NONE")).toList();
+    assertThat(answers).hasSize(partitions.size() + 1);
+    assertThat(answers.indexOf("quiet NONE")).as(load).isBetween(0, partitions.size() / 2);
+  }
+
+  @Test
+  void shouldSyncPartitionsSideBySideWhileThereIsNoJournal() {
+    // given
+    assertThat(data.spareSpace().release()).isTrue();
+
+    // when
+    write(3, 10);
+
+    // then
+    assertThat(tasks.waiting()).isEqualTo(3);
+    assertThat(tasks.pools).endsWith(AWAITED_FLUSH, AWAITED_FLUSH, AWAITED_FLUSH);
   }
 
   @Test
@@ -161,7 +261,9 @@ final class JointFlushesTest {
     for (HostedPartition hosted : partitions) {
       hosted
           .partition()
-          .follow(led(hosted.partition().id().partition()), TopicSettings.of(Map.of()));
+          .follow(
+              led(hosted.partition().id().partition(), 1),
+              TopicSettings.of(Map.of("flush.mode", "async")));
     }
     writeAndWait(1);
     time.advanceMs(lastTaskMs);
@@ -182,23 +284,28 @@ final class JointFlushesTest {
     flushes.run();
   }
 
-  private static PartitionImage led(int number) {
-    return new PartitionImage(number, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF));
+  private static PartitionImage led(int number, int epoch) {
+    return new PartitionImage(
+        number, Optional.of(SELF), epoch, epoch, List.of(SELF), List.of(SELF));
   }
 
   private void write(int count, int valueBytes) {
     for (HostedPartition hosted : partitions.subList(0, count)) {
-      hosted
-          .partition()
-          .append(
-              Batches.sized(time.wallClockMs(), 1, valueBytes),
-              Acks.ALL,
-              AppendOrigin.CLIENT,
-              Optional.empty(),
-              result -> events.add(result.error().name()));
-      flushes.touched(hosted);
+      append(hosted, valueBytes, "");
     }
     flushes.afterEvent();
+  }
+
+  private void append(HostedPartition hosted, int valueBytes, String label) {
+    hosted
+        .partition()
+        .append(
+            Batches.sized(time.wallClockMs(), 1, valueBytes),
+            Acks.ALL,
+            AppendOrigin.CLIENT,
+            Optional.empty(),
+            result -> events.add(label + result.error().name()));
+    flushes.touched(hosted);
   }
 
   private void finish() {
@@ -208,10 +315,10 @@ final class JointFlushesTest {
     }
   }
 
-  private HostedPartition host(DataDirectory data, int number) throws IOException {
-    PartitionId id = new PartitionId(new TopicId(1, 2), number);
-    TopicPartition name = new TopicPartition(new TopicName("orders"), number);
-    SettingValues settings = TopicSettings.of(Map.of("flush.mode", "ack"));
+  private HostedPartition host(String topic, int number) throws IOException {
+    PartitionId id = new PartitionId(new TopicId(1, topic.hashCode()), number);
+    TopicPartition name = new TopicPartition(new TopicName(topic), number);
+    SettingValues settings = TopicSettings.of(Map.of());
     Path folder = data.createPartition(id, name).path();
     SegmentedLog log =
         SegmentedLog.open(
@@ -233,7 +340,7 @@ final class JointFlushesTest {
             PartitionEnvironment.alone(SELF, time, 100),
             new PartitionLogs.OpenedLog(log, 0),
             settings);
-    partition.follow(led(number), settings);
+    partition.follow(led(number, 1), settings);
     return new HostedPartition(
         partition, new TopicMeters(Metrics.NONE).acquire(name.topic()), tasks);
   }

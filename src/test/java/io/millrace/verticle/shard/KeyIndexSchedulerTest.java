@@ -57,7 +57,9 @@ class KeyIndexSchedulerTest {
     PartitionImage image =
         new PartitionImage(0, Optional.of(SELF), 1, 1, List.of(SELF), List.of(SELF));
     partition.follow(
-        image, TopicSettings.of(Map.of("key.index.enable", Boolean.toString(isIndexed))));
+        image,
+        TopicSettings.of(
+            Map.of("key.index.enable", Boolean.toString(isIndexed), "flush.mode", "async")));
     scheduler.onFollowed(hosted(partition), image);
   }
 

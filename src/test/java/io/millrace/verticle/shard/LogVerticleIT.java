@@ -196,7 +196,7 @@ class LogVerticleIT {
   void shouldWakeAFetchWithAllThatOneRequestWrites() {
     // given
     start(1, 1, "event-loop");
-    TopicImage topic = TestNode.topic("flights", 1, 4, Map.of());
+    TopicImage topic = TestNode.topic("flights", 1, 4, Map.of("flush.mode", "async"));
     TestNode.get(node.publish(topic));
     PartitionId[] all = partitions(topic);
     CompletableFuture<FetchReply> waiting = node.fetch(1, TestNode.FAR_MS, 0, all);

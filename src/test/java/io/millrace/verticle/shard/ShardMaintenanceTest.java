@@ -360,10 +360,10 @@ class ShardMaintenanceTest {
             new TopicPartition(topic, number),
             PartitionEnvironment.alone(SELF, time, 100),
             new PartitionLogs.OpenedLog(records, 0),
-            TopicSettings.of(Map.of()));
+            TopicSettings.of(Map.of("flush.mode", "async")));
     partition.follow(
         new PartitionImage(0, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF)),
-        TopicSettings.of(Map.of()));
+        TopicSettings.of(Map.of("flush.mode", "async")));
     return new HostedPartition(partition, environment.topicMeters().acquire(topic), tasks);
   }
 }

@@ -231,7 +231,11 @@ final class ShardPair implements AutoCloseable {
         both.stream().map(node -> TestImage.broker(node, ReplicaNode.BROKER_EPOCH, false)).toList(),
         List.of(
             new TopicImage(
-                TOPIC, new TopicName("flights"), partitions, TopicSettings.of(topic), false)));
+                TOPIC,
+                new TopicName("flights"),
+                partitions,
+                TopicSettings.of(topic).with(Map.of("flush.mode", "async")),
+                false)));
   }
 
   private void sendFetch(ReplicaClient.Question question, ReplicaClient.Listener listener) {

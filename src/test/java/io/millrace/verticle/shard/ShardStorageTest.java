@@ -88,6 +88,7 @@ final class ShardStorageTest {
   private final List<VerifiedReplica> verified = new ArrayList<>();
   private List<NodeId> replicas = BOTH;
   private List<NodeId> removing = List.of();
+  private String flushMode = "async";
   private ReplicaMoves moves;
   private StoredPartitions stored;
   private DataDirectory directory;
@@ -197,15 +198,21 @@ final class ShardStorageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldStoreTheNewStartInTheEpochsOfAnIdlePartition(boolean isByLeader) throws IOException {
+  @CsvSource({"false, async", "true, async", "false, ''", "true, ''"})
+  void shouldStoreTheNewStartInTheEpochsOfAnIdlePartition(boolean isByLeader, String mode)
+      throws IOException {
     // given
+    flushMode = mode;
+    follow(1, BOTH, false);
     time.advanceMs(10_000);
     flushes.run();
+    flushes.afterEvent();
     tasks.runAll();
 
     // when
     deleteTwoSegments(isByLeader);
+    flushes.afterEvent();
+    tasks.runAll();
 
     // then
     assertThat(LogSurvey.firstInEpochs(disk, FIRST_SEGMENT.getParent())).hasValue(2);
@@ -600,7 +607,8 @@ final class ShardStorageTest {
             List.of());
     SettingValues settings =
         TopicSettings.of(
-            Map.of("segment.bytes", "1024", "retention.bytes", "500", "retention.ms", "-1"));
+                Map.of("segment.bytes", "1024", "retention.bytes", "500", "retention.ms", "-1"))
+            .with(Map.of("flush.mode", flushMode));
     TopicImage topic =
         new TopicImage(id.topicId(), new TopicName("orders"), List.of(partition), settings, false);
     return ClusterImage.empty().withTopic(topic).withVersion(imageVersion);

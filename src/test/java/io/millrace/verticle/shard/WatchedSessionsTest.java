@@ -140,10 +140,10 @@ final class WatchedSessionsTest {
             new TopicPartition(new TopicName("flights"), 0),
             PartitionEnvironment.alone(SELF, new ManualTime(), 100),
             new PartitionLogs.OpenedLog(new InMemoryLog(), 0),
-            TopicSettings.of(Map.of()));
+            TopicSettings.of(Map.of("flush.mode", "async")));
     opened.follow(
         new PartitionImage(0, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF)),
-        TopicSettings.of(Map.of()));
+        TopicSettings.of(Map.of("flush.mode", "async")));
     return opened;
   }
 }

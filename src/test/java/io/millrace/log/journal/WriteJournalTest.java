@@ -1,0 +1,221 @@
+package io.millrace.log.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.log.Batches;
+import io.millrace.log.Disk;
+import io.millrace.log.Journal;
+import io.millrace.log.ManualTime;
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.segment.LogLimits;
+import io.millrace.log.segment.OpenRequest;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.segment.SegmentedLog;
+import io.millrace.log.simulation.Loss;
+import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.log.simulation.SimulatedMachine;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.config.TopicSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The size of the journal, and the release of its generations. */
+final class WriteJournalTest {
+  private static final Path ROOT = Path.of("/data");
+  private static final Path FIRST_FILE = ROOT.resolve("write-journal.0");
+  private static final Path SEGMENT = SegmentFiles.log(ROOT.resolve("orders-0"), 0);
+  private static final int MIB = 1 << 20;
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final ManualTime time = new ManualTime();
+  private final List<SegmentedLog> logs = new ArrayList<>();
+  private DataDirectory data;
+  private Journal journal;
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 100000, 8",
+    "8, 100000, 32",
+    "256, 100000, 512",
+    "256, 400, 25",
+    "0, 64, 4",
+    "0, 3, 0"
+  })
+  void shouldSizeAFileByNeedWithinAShareOfTheFreeSpace(int usedMib, long freeMib, int mib) {
+    assertThat(JournalSize.ofBoth(1 << 30).next(usedMib * MIB, 0, freeMib * MIB))
+        .isEqualTo(mib * MIB);
+  }
+
+  @Test
+  void shouldShareFsyncsOnASmallVolume() throws IOException {
+    // given
+    disk.setSpace(new Disk.Space(16 * MIB, 16 * MIB));
+    start(3, Runnable::run);
+
+    // when
+    write(10);
+
+    // then
+    assertThat(disk.bytes(FIRST_FILE)).hasSize(MIB);
+    assertThat(disk.afterPowerLoss(Loss.ALL_DROPPED, 0).bytes(SEGMENT)).isEmpty();
+    assertThat(endsAfterAPowerLoss()).containsExactly(1L, 1L, 1L);
+  }
+
+  @Test
+  void shouldGrowInABurstAndShrinkAfterIt() throws IOException {
+    // given
+    start(40, Runnable::run);
+    for (int round = 0; round < 6; round++) {
+      write(200_000);
+    }
+    assertThat(disk.bytes(FIRST_FILE).length).isGreaterThan(24 * MIB);
+
+    // when
+    for (int minute = 0; minute < 2; minute++) {
+      time.advanceMs(60_000);
+      write(10);
+      data.eraseVoidEntries();
+    }
+    data.eraseVoidEntries();
+
+    // then
+    assertThat(disk.bytes(FIRST_FILE)).hasSize(8 * MIB);
+    assertThat(data.isErasureDue()).isFalse();
+    assertThat(endsAfterAPowerLoss()).containsOnly(8L);
+  }
+
+  @Test
+  void shouldSyncTheSegmentsOfTailsThatItHasNoRoomFor() throws IOException {
+    // given
+    disk.setSpace(new Disk.Space(4 * MIB, 4 * MIB));
+    List<Runnable> handedOut = new ArrayList<>();
+    start(
+        8,
+        task -> {
+          handedOut.add(task);
+          task.run();
+        });
+
+    // when
+    write(200_000);
+
+    // then
+    assertThat(handedOut).as("each file has room for one").hasSize(6);
+    assertThat(endsAfterAPowerLoss()).containsOnly(1L);
+  }
+
+  @Test
+  void shouldGiveItsSpaceToRecordsOnAFullDisk() throws IOException {
+    // given
+    start(2, Runnable::run);
+    write(10);
+    disk.setCapacityBytes(16 * MIB);
+
+    // when
+    write(100_000);
+
+    // then
+    assertThat(disk.list(ROOT)).noneMatch(name -> name.startsWith("write-journal"));
+    assertThat(journal.maintenance()).isEmpty();
+    assertThat(endsAfterAPowerLoss()).containsExactly(2L, 2L);
+  }
+
+  @Test
+  void shouldKeepTheEntriesOfAClosedSegmentThatHasLostThem() throws IOException {
+    // given
+    start(2, Runnable::run);
+    write(10);
+    logs.get(0).closeIdleFiles();
+    disk.flipByte(SEGMENT, 70);
+
+    // when
+    assertThatThrownBy(() -> data.purge(entry -> true)).hasMessageContaining(SEGMENT + " has lost");
+
+    // then
+    assertThat(endsAfterAPowerLoss()).containsExactly(1L, 1L);
+  }
+
+  @Test
+  void shouldFailTheFsyncOfALogAfterItsOwnHasFailedOnThatFile() throws IOException {
+    // given
+    start(2, Runnable::run);
+    write(10);
+    SegmentedLog log = logs.get(0);
+    log.append(Batches.sized(time.wallClockMs(), 1, 10), 0);
+    disk.failWhen(one -> one.kind().isSync() && one.path().equals(SEGMENT));
+    assertThatThrownBy(() -> data.purge(entry -> true)).hasMessageContaining("Input/output");
+
+    // when
+    disk.failWhen(one -> false);
+
+    // then
+    assertThatThrownBy(log.beginFlush()::run).hasMessageContaining("an earlier fsync");
+  }
+
+  private void start(int partitions, Executor syncThreads) throws IOException {
+    data = DataDirectory.open(disk, ROOT, new SimulatedMachine("first"), syncThreads);
+    data.establish(new DirectoryIdentity("c", new NodeId(1), "d"));
+    data.markRunning();
+    data.useJournal(1 << 30, 0, time);
+    journal = data.journal().orElseThrow();
+    for (int number = 0; number < partitions; number++) {
+      logs.add(open(data, number));
+    }
+  }
+
+  /** Appends a record to each log, and syncs them together. */
+  private void write(int valueBytes) throws IOException {
+    journal.maintenance().ifPresent(Batches::run);
+    Journal.Commit commit = journal.begin();
+    for (int number = 0; number < logs.size(); number++) {
+      logs.get(number).append(Batches.sized(time.wallClockMs(), 1, valueBytes), 0);
+      logs.get(number).beginFlush(commit.sinkFor(idOf(number))).run();
+    }
+    commit.sync();
+    logs.forEach(log -> log.flushed(log.endOffset()));
+  }
+
+  private List<Long> endsAfterAPowerLoss() throws IOException {
+    DataDirectory found =
+        DataDirectory.open(
+            disk.afterPowerLoss(Loss.ALL_DROPPED, 0), ROOT, new SimulatedMachine("second"));
+    List<Long> ends = new ArrayList<>();
+    for (int number = 0; number < logs.size(); number++) {
+      ends.add(open(found, number).endOffset());
+    }
+    return ends;
+  }
+
+  private static PartitionId idOf(int number) {
+    return new PartitionId(new TopicId(1, 1), number);
+  }
+
+  private SegmentedLog open(DataDirectory in, int number) throws IOException {
+    TopicPartition name = new TopicPartition(new TopicName("orders"), number);
+    return SegmentedLog.open(
+        new OpenRequest(
+            in.disk(),
+            in.createPartition(idOf(number), name).path(),
+            name,
+            idOf(number).topicId(),
+            TopicSettings.of(Map.of()),
+            LogLimits.DEFAULTS,
+            time,
+            in.previousStop().toLastStop(),
+            OpenRequest.UNKNOWN_OFFSET,
+            0));
+  }
+}
