@@ -25,11 +25,18 @@ import java.util.function.Predicate;
  * by one; see {@link IdleFetches}. Such a partition must acknowledge its records at once, even if
  * all other fetches are waiting. So each part allows one more fetch until the present waits end.
  *
+ * <p>Writes wait until a follower has reported its fsync, which it can do only in a fetch. So no
+ * fetch waits at the leader with records that are not synced, and while partitions are being
+ * synced, the last free fetch is kept for them.
+ *
  * <p>Threading: the shard's thread.
  */
 final class FetchLoop {
   /** The longest that quiet partitions wait for the other quiet fetches that are due with them. */
   static final long GATHER_NANOS = 50_000_000;
+
+  /** The wait of a fetch that takes the place kept for synced partitions. */
+  private static final long BRIEF_NANOS = 1_000_000;
 
   private static final int MIN_HALF = 16;
 
@@ -50,6 +57,7 @@ final class FetchLoop {
   private final Set<FollowedPartition> ready = new LinkedHashSet<>();
   private final List<Fetch> inFlight = new ArrayList<>();
   private final Set<FollowedPartition> readyIdle = new LinkedHashSet<>();
+  private final Set<FollowedPartition> flushing = new LinkedHashSet<>();
   private long splitUntilNanos;
   private int idleInFlight;
   private int raisedMaxFetches;
@@ -124,6 +132,20 @@ final class FetchLoop {
   void remove(FollowedPartition partition) {
     ready.remove(partition);
     readyIdle.remove(partition);
+    flushing.remove(partition);
+  }
+
+  /** Adds a partition whose next fetch must wait for its fsync. */
+  void addFlushing(FollowedPartition partition) {
+    partition.toFlushing();
+    flushing.add(partition);
+  }
+
+  /** Removes and returns the partitions whose fsync is over. */
+  List<FollowedPartition> takeFlushed() {
+    List<FollowedPartition> flushed = new ArrayList<>();
+    flushing.removeIf(each -> !each.mustFlushFirst() && flushed.add(each));
+    return flushed;
   }
 
   /** Adds a partition that is ready, and that may go into an idle fetch if it has nothing to do. */
@@ -169,6 +191,9 @@ final class FetchLoop {
     Predicate<FollowedPartition> busy = each -> each.gotRecordsAfter(nowNanos - waitNanos);
     Predicate<FollowedPartition> wanted = each -> addingToo || !each.isAdding();
     long untilNanos = endOf(waitNanos, nowNanos);
+    if (!flushing.isEmpty() && inFlight.size() + 1 >= maxFetches(nowNanos)) {
+      return nextInKeptPlace(nowNanos, wanted);
+    }
     boolean isQuiet = !isAnyReady(busy);
     if (isQuiet && isQuietFetchDue(nowNanos)) {
       return Optional.empty();
@@ -179,7 +204,17 @@ final class FetchLoop {
       splitUntilNanos = untilNanos;
       wanted = wanted.and(busy);
     }
-    return begin(take(ready, wanted, maxPartitions), untilNanos, isQuiet);
+    List<FollowedPartition> taken = take(ready, wanted, maxPartitions);
+    boolean mayWait = taken.stream().noneMatch(FollowedPartition::mustFlushFirst);
+    return begin(taken, mayWait ? untilNanos : nowNanos, isQuiet);
+  }
+
+  /** Partitions with flush.mode=async do not wait for the others' fsync. */
+  private Optional<Fetch> nextInKeptPlace(long nowNanos, Predicate<FollowedPartition> wanted) {
+    boolean hasNews = isAnyReady(FollowedPartition::hasUnreportedRecords);
+    return hasNews || isAnyReady(each -> !each.hosted().partition().countsDurable())
+        ? begin(take(ready, wanted, maxPartitions), nowNanos + (hasNews ? 0 : BRIEF_NANOS), false)
+        : Optional.empty();
   }
 
   private Optional<Fetch> nextIdle(long nowNanos) {

@@ -43,6 +43,7 @@ final class FollowedPartition {
   private int failures;
   private boolean hasLeadersStart;
   private boolean gotRecords;
+  private boolean hasUnreportedRecords;
   private long gotRecordsNanos;
   private boolean isInSync;
   private boolean isBehind = true;
@@ -94,6 +95,22 @@ final class FollowedPartition {
     askedEpoch = lastFetchedEpoch;
     hasLeadersStart = false;
     keepsTurn = false;
+    hasUnreportedRecords = mustFlushFirst();
+  }
+
+  /** Whether its next fetch acknowledges records. */
+  boolean hasUnreportedRecords() {
+    return hasUnreportedRecords;
+  }
+
+  /**
+   * Whether a fetch that waits must follow an fsync: the leader counts only durable records, and
+   * would learn of them too late from a fetch that it holds until there are new records.
+   */
+  boolean mustFlushFirst() {
+    Partition partition = hosted.partition();
+    return (partition.countsDurable() || partition.replication().mayConfirmUnsynced())
+        && FollowerReplyHandler.hasUnsynced(partition);
   }
 
   void onLeadersStart() {
@@ -127,6 +144,7 @@ final class FollowedPartition {
     keepsTurn = runBytes + bytes < RUN_BYTES;
     runBytes = keepsTurn ? runBytes + bytes : 0;
     gotRecords = true;
+    hasUnreportedRecords = true;
     gotRecordsNanos = nowNanos;
   }
 

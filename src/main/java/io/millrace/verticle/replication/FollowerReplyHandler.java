@@ -55,15 +55,6 @@ final class FollowerReplyHandler {
   }
 
   /**
-   * Whether the next fetch must wait for an fsync: the leader counts only durable records, and
-   * would learn of them too late from a fetch that it holds until there are new records.
-   */
-  static boolean mustFlushFirst(Partition partition) {
-    return (partition.countsDurable() || partition.replication().mayConfirmUnsynced())
-        && hasUnsynced(partition);
-  }
-
-  /**
    * Begins the fsync that the next fetch must wait for, if that fetch may complete a move. The
    * replicas that go then may have the only synced copies. A fetch that may confirm a transaction
    * marker waits too.
@@ -80,7 +71,7 @@ final class FollowerReplyHandler {
     return true;
   }
 
-  private static boolean hasUnsynced(Partition partition) {
+  static boolean hasUnsynced(Partition partition) {
     return partition.offline().isEmpty()
         && partition.log().durableEndOffset() < partition.log().endOffset();
   }

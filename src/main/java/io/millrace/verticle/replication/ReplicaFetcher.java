@@ -62,7 +62,7 @@ public final class ReplicaFetcher {
   private final ByteRateLimit addingBudget;
   private final Map<PartitionId, FollowedPartition> followed = new HashMap<>();
   private final Map<NodeId, Leader> leaders = new HashMap<>();
-  private final Set<FollowedPartition> waiting = new LinkedHashSet<>();
+  private final Set<FollowedPartition> delayed = new LinkedHashSet<>();
   private long lastCall;
   private long throttleBytesPerSecond;
 
@@ -130,13 +130,12 @@ public final class ReplicaFetcher {
   }
 
   private void makeReady(FollowedPartition partition) {
+    Leader leader = leaders.computeIfAbsent(partition.leader(), Leader::new);
     if (steps.flushForMove(partition.hosted())) {
-      partition.toFlushing();
-      waiting.add(partition);
+      leader.inSync.addFlushing(partition);
       return;
     }
     partition.toReady();
-    Leader leader = leaders.computeIfAbsent(partition.leader(), Leader::new);
     if (partition.isCatchingUp() && partition.keepsTurn()) {
       leader.catchingUp.addFirst(partition);
     } else if (partition.isCatchingUp()) {
@@ -151,7 +150,7 @@ public final class ReplicaFetcher {
   /** Stops fetching a partition; a reply still in flight is ignored. */
   private void forget(FollowedPartition partition) {
     followed.remove(partition.hosted().partition().id(), partition);
-    waiting.remove(partition);
+    delayed.remove(partition);
     Leader leader = leaders.get(partition.leader());
     if (leader != null) {
       leader.inSync.remove(partition);
@@ -172,7 +171,7 @@ public final class ReplicaFetcher {
     if (followed.isEmpty()) {
       return;
     }
-    if (!waiting.isEmpty()) {
+    if (!delayed.isEmpty()) {
       wakeUp();
     }
     if (brokerEpoch.getAsLong() >= 0) {
@@ -182,13 +181,9 @@ public final class ReplicaFetcher {
 
   private void wakeUp() {
     long now = time.monotonicNanos();
-    for (FollowedPartition partition : List.copyOf(waiting)) {
-      boolean isOver =
-          partition.state() == FollowedPartition.State.DELAYED
-              ? partition.isDelayOver(now)
-              : !FollowerReplyHandler.mustFlushFirst(partition.hosted().partition());
-      if (isOver) {
-        waiting.remove(partition);
+    for (FollowedPartition partition : List.copyOf(delayed)) {
+      if (partition.isDelayOver(now)) {
+        delayed.remove(partition);
         makeReady(partition);
       }
     }
@@ -215,6 +210,7 @@ public final class ReplicaFetcher {
     }
 
     void sendReady() {
+      inSync.takeFlushed().forEach(ReplicaFetcher.this::makeReady);
       long now = time.monotonicNanos();
       for (Optional<FetchLoop.Fetch> next = inSync.next(now, addingBudget);
           next.isPresent();
@@ -396,9 +392,8 @@ public final class ReplicaFetcher {
           // After an empty reply, asking again at once would spin.
           partition.onPosition(hasReplyRecords && endOffset < result.highWatermark(), now);
         }
-        if (!isFull && FollowerReplyHandler.mustFlushFirst(partition.hosted().partition())) {
-          partition.toFlushing();
-          waiting.add(partition);
+        if (!isFull && partition.mustFlushFirst()) {
+          leader.inSync.addFlushing(partition);
         } else {
           makeReady(partition);
         }
@@ -413,7 +408,7 @@ public final class ReplicaFetcher {
 
     private void delay(FollowedPartition partition, long now) {
       partition.toDelayed(now, backoffNanos, backoffMaxNanos);
-      waiting.add(partition);
+      delayed.add(partition);
     }
 
     /** Retries unanswered partitions after a delay. */

@@ -114,6 +114,13 @@ final class ShardPair implements AutoCloseable {
         brokerSettings, image(1, false, List.of(FOLLOWER), List.of(), Map.of()), BatchCheck.NONE);
   }
 
+  /** A pair whose topic has flush.mode=ack. */
+  static ShardPair durable(int partitions, Map<String, String> brokerSettings) {
+    Map<String, String> topic = Map.of("flush.mode", "ack");
+    return new ShardPair(
+        brokerSettings, image(partitions, true, List.of(), List.of(), topic), BatchCheck.NONE);
+  }
+
   /** A pair with two partitions of a topic with schema validation. */
   static ShardPair validating(BatchCheck check) {
     Map<String, String> topic = Map.of("confluent.value.schema.validation", "true");
@@ -234,7 +241,7 @@ final class ShardPair implements AutoCloseable {
                 TOPIC,
                 new TopicName("flights"),
                 partitions,
-                TopicSettings.of(topic).with(Map.of("flush.mode", "async")),
+                TopicSettings.of(topic).orElse(TopicSettings.of(Map.of("flush.mode", "async"))),
                 false)));
   }
 
@@ -435,6 +442,15 @@ final class ShardPair implements AutoCloseable {
     while (followerTasks.waiting() > 0) {
       follower.run(followerTasks::runNext);
     }
+  }
+
+  /** Lets the follower finish its oldest task, if it has one; returns whether it had. */
+  boolean runFollowersTask() {
+    boolean hasTask = followerTasks.waiting() > 0;
+    if (hasTask) {
+      follower.run(followerTasks::runNext);
+    }
+    return hasTask;
   }
 
   /** Lets one tick pass on both shards, without delivering what they send. */
