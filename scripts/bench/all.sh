@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the figures of docs/reference/benchmarks.md, in about half an hour on two cores. Nothing else should run meanwhile.
+# Measures the figures of docs/reference/benchmarks.md, in about 50 minutes on two cores. Nothing else should run meanwhile.
 # After each case it updates scripts/bench/figures.tsv, and rewrites the page's tables, its chart and the README's figures from that file.
 #
 #   scripts/bench/all.sh [CASE...]           all cases by default; the others keep their figures, if release and machine are the same
@@ -9,12 +9,12 @@
 #
 # Each case has its own namespaces for the network and for processes, so nothing that it starts outlives it. A case fails if it lacks
 # a round, or takes three times its minutes. The others still run, and the exit code is 1. The logs are in target/benchmarks.
-# Needs Linux, target/millrace.jar, ip, jq, kcat, nats-server, openssl and 30 GB of disk.
+# Needs Linux, target/millrace.jar, gcc, ip, jq, kcat, nats-server, openssl and 30 GB of disk.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 fail() { echo "all.sh: $*" >&2; exit 2; }
 
-readonly CASES='start returning quiet replicas steady java-client producers sockets throughput'
+readonly CASES='start returning quiet replicas steady java-client producers sockets throughput partitions slow-disk cluster'
 readonly LOGS=$PWD/target/benchmarks
 PATH=$PATH:/usr/sbin
 
@@ -36,6 +36,11 @@ choose_case() {
       short="$long WARM_UP_SECONDS=4 SECONDS_EACH=2 RATE=5000"
       ;;
     throughput) minutes=2 script='throughput.sh' other=- long='' short='RATE=20000 MEASURED_SECONDS=2' ;;
+    partitions)
+      minutes=8 script='clients.sh tcp through-1000 through-100 through-12 mixed-1000' long='WARM_UP_SECONDS=25' short=$brief
+      ;;
+    slow-disk) minutes=3 script='clients.sh tcp through-1000' long='FSYNC_MS=2 WARM_UP_SECONDS=30' short="FSYNC_MS=2 $brief" ;;
+    cluster) minutes=8 script='clients.sh tcp through-12 through-1000' long='NODES=3 WARM_UP_SECONDS=60' short="NODES=3 $brief" ;;
     *) fail "there is no case '$1'; choose from: $CASES" ;;
   esac
 }
@@ -60,7 +65,7 @@ compile_publisher() {
 prepare() {
   local program
   [[ -f target/millrace.jar ]] || fail 'target/millrace.jar is missing; build it with: ./mvnw -q -Pquick package'
-  for program in ip jq kcat nats-server openssl; do command -v "$program" >/dev/null || fail "$program is missing"; done
+  for program in gcc ip jq kcat nats-server openssl; do command -v "$program" >/dev/null || fail "$program is missing"; done
   isolate=(setpriv --pdeathsig KILL unshare --net --pid --mount-proc --kill-child)
   ((EUID == 0)) || isolate+=(--map-root-user)
   "${isolate[@]}" true || fail 'this user cannot create namespaces; run it as root'

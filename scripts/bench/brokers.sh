@@ -5,7 +5,7 @@
 #   stop_brokers                   ends them and deletes their data
 #
 # Reads: nodes (their number), work (a directory), kafka_libraries (a directory of jars), load (the command of Load.java), root (of the project),
-# flush (async by default; ack: an fsync before each acknowledgement), tls (if set, a directory with certificate.pem and key.pem: clients
+# flush (each system's default; async or ack sets it for both), tls (if set, a directory with certificate.pem and key.pem: clients
 # need TLS then, and Millrace's start is not timed), millrace_ports and kafka_ports (32000 and 31000: where their ports
 # begin), kafka_settings (more lines for Kafka's properties).
 # shellcheck shell=bash disable=SC2154
@@ -71,7 +71,7 @@ log.segment.bytes=1073741824
 log.retention.check.interval.ms=300000
 ${kafka_settings:-}
 END
-  [ "${flush:-async}" = async ] || echo log.flush.interval.messages=1
+  [ "${flush:-}" != ack ] || echo log.flush.interval.messages=1
   if [ -n "${tls:-}" ]; then
     cat "$tls/key.pem" "$tls/certificate.pem" >"$work/kafka-$i.pem"
     printf '%s\n' ssl.keystore.type=PEM "ssl.keystore.location=$work/kafka-$i.pem"
@@ -157,7 +157,7 @@ node_data() { echo "$NODES_DIR/data-$1"; }
 # A node has a session of its own, and would outlive a script that is killed.
 node_command() { printf '%s\n' setpriv --pdeathsig KILL; }
 node_settings() {
-  echo "topic.defaults.flush.mode=${flush:-async}"
+  [ -z "${flush:-}" ] || echo "topic.defaults.flush.mode=$flush"
   [ -z "${tls:-}" ] || printf '%s\n' kafka.tls.enable=true "tls.certificate.file=$tls/certificate.pem" "tls.key.file=$tls/key.pem"
 }
 # shellcheck source=scripts/lib/nodes.sh

@@ -6,14 +6,17 @@
 #       drain-100, drain-1000   one consumer reads a backlog of 300 MB again and again
 #       many-16                 so many producers, each with a thread, send records of 1,000 bytes to 100 partitions; not run by default
 #       apache-16               the same, with Kafka's producers for both servers
+#       through-1000            a producer sends records of 100 bytes to so many partitions, and a consumer checks each; not run by default
+#       mixed-1000              the same, with Kafka's clients for both servers
 #   scripts/bench/clients.sh websocket [CASE...]   the JavaScript client, beside NATS JetStream with its own; JSON of 180 bytes in one partition
 #       send-1, send-200        so many writers share a client, and each waits for its acknowledgement
 #       echo                    one writer also waits until it has read its record
 #       drain                   one consumer reads and parses a backlog of 300,000 records again and again
 #
-# The systems take turns, with the same servers and clients. Each warms up before its first round of a case, and for a second before the others.
+# The systems take turns, with the same servers and clients. Each warms up before its first round of a case, and briefly before the others.
 #
 # Environment:  ROUNDS (3)   WARM_UP_SECONDS (25; 10 over TCP)   MEASURED_SECONDS (5)   RESULTS (target/clients/results.tsv)
+#               NODES (1; over TCP, up to three of them keep replicas)   FSYNC_MS (0: whole milliseconds that each fsync takes longer)
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 case ${1:-} in
@@ -23,7 +26,7 @@ case ${1:-} in
 esac
 [[ $# -eq 1 ]] || cases=("${@:2}")
 
-nodes=1
+nodes=${NODES:-1}
 work=$root/target/clients
 results=${RESULTS:-$work/results.tsv}
 # shellcheck source=scripts/lib/prerequisites.sh
@@ -40,7 +43,7 @@ start_client() {
   rm -f "$work/$1".{in,out}
   mkfifo "$work/$1".{in,out}
   "${@:2}" <"$work/$1.in" >"$work/$1.out" 2>"$work/$1-client.log" &
-  started+=("${pids[1]}" $!)
+  started+=("${pids[@]}" $!)
   disown $!
   exec {to}>"$work/$1.in" {from}<"$work/$1.out"
   orders[$1]=$to answers[$1]=$from
@@ -48,14 +51,18 @@ start_client() {
 
 # Deleted topics free the disk at once.
 node_settings() { echo log.trash.ms=0; }
+if ((${FSYNC_MS:-0} > 0)); then
+  gcc -O2 -shared -fPIC -DFSYNC_MS="$FSYNC_MS" -o "$work/slow-fsync.so" "$root/scripts/bench/load/slow-fsync.c"
+  export LD_PRELOAD=$work/slow-fsync.so
+fi
 if [[ $other = kafka ]]; then
   classes=$work/classes:$kafka_libraries/kafka-clients-4.4.0.jar:$root/target/millrace.jar
   javac -proc:none -cp "$classes" -d "$work/classes" "$root/scripts/bench/programs/TcpClients.java"
   program=(java -Xms1g -Xmx1g -XX:+UseSerialGC -cp "$classes" TcpClients)
   kafka_settings=log.segment.delete.delay.ms=0 start_kafka
-  start_client kafka "${program[@]}" "${pids[1]}" "$bootstrap"
+  start_client kafka "${program[@]}" "$(IFS=, && echo "${pids[*]}")" "$bootstrap"
   start_millrace
-  start_client millrace "${program[@]}" "${pids[1]}" "$bootstrap" "127.0.0.1:$(node_port 1 tcp)"
+  start_client millrace "${program[@]}" "$(IFS=, && echo "${pids[*]}")" "$bootstrap" "127.0.0.1:$(node_port 1 tcp)"
 else
   require_nats
   [[ -d $work/node_modules ]] || npm install --silent --no-audit --ignore-scripts --prefix "$work" @nats-io/{nats-core,jetstream}@3.4.0
@@ -68,9 +75,12 @@ fi
 
 printf 'figures\trecords/s\tµs of the client for a record\tµs of the server for a record\n' >"$results"
 for name in "${cases[@]}"; do
+  # The clients of many partitions take longer to reach their rate.
+  again=1
+  [[ $name != through-* && $name != mixed-* ]] || again=4
   for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
     for system in $(in_turn "$other" millrace); do
-      echo "$name $((round > 1 ? 1 : ${WARM_UP_SECONDS:-$warm_up})) ${MEASURED_SECONDS:-5}" >&"${orders[$system]}"
+      echo "$name $((round > 1 ? again : ${WARM_UP_SECONDS:-$warm_up})) ${MEASURED_SECONDS:-5}" >&"${orders[$system]}"
       figures=
       until [[ $figures = [0-9]*$'\t'* ]]; do
         read -r figures <&"${answers[$system]}" || fail "the client of $system has failed in $name; see $work/$system-client.log"

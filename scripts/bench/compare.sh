@@ -47,7 +47,7 @@ rounds=${ROUNDS:-$([[ $together = yes ]] && echo 1 || echo 3)}
 # choose_case CASE: sets what the brokers and the load read.
 choose_case() {
   nodes=1 partitions=12 quiet=0 rate=5000 size=1024 keys=100000 warm_up=40 seconds=20 tls='' values=
-  loops_of=("${MILLRACE_EVENT_LOOPS:-0}" "${MILLRACE_EVENT_LOOPS:-0}") flush_of=(async async)
+  loops_of=("${MILLRACE_EVENT_LOOPS:-0}" "${MILLRACE_EVENT_LOOPS:-0}") flush_of=('' '')
   export CLIENT_CONFIG=
   case $1 in
     12-partitions) rate=20000 ;;

@@ -5,6 +5,7 @@ import io.millrace.client.RecordMetadata;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.vertx.core.Completable;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Scanner;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -30,9 +32,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /**
  * The loads of clients.sh over TCP. Each line of the input names a case, its seconds of warm-up and
  * its measured seconds. The answer has the records a second, and the microseconds of CPU time for a
- * record in the client and in the broker.
+ * record in the client and in the brokers.
  *
- * <pre>TcpClients BROKER_PID KAFKA_ADDRESS [TCP_ADDRESS]</pre>
+ * <pre>TcpClients BROKER_PID,... KAFKA_ADDRESS [TCP_ADDRESS]</pre>
  *
  * <p>With a TCP address it uses Millrace's client, and otherwise Kafka's.
  */
@@ -40,6 +42,7 @@ final class TcpClients {
   private static final int PARTITIONS = 12;
   private static final int MANY_PARTITIONS = 100;
   private static final int MANY_VALUE_BYTES = 1_000;
+  private static final int THROUGH_VALUE_BYTES = 100;
   private static final int BACKLOG_BYTES = 300_000_000;
   private static final Duration POLL = Duration.ofMillis(100);
   private static final byte[][] KEYS =
@@ -57,6 +60,13 @@ final class TcpClients {
   private volatile boolean isRunning = true;
   private volatile Throwable failure;
 
+  /** Whether a consumer reads each record, which then counts only once it has arrived. */
+  private boolean isChecked;
+
+  private long checked;
+  private volatile long read;
+  private volatile boolean isSent;
+
   private TcpClients(
       boolean isOwnClient, String address, int valueBytes, int clients, int partitions) {
     this.isOwnClient = isOwnClient;
@@ -68,31 +78,36 @@ final class TcpClients {
   }
 
   public static void main(String[] words) throws Exception {
-    ProcessHandle broker = ProcessHandle.of(Long.parseLong(words[0])).orElseThrow();
+    List<ProcessHandle> brokers =
+        Stream.of(words[0].split(","))
+            .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
+            .toList();
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", words[1]));
         Scanner orders = new Scanner(System.in).useDelimiter("[-\\s]")) {
       while (orders.hasNext()) {
         String kind = orders.next();
-        boolean isDrain = kind.equals("drain");
         TcpClients load = of(kind, orders.nextInt(), words);
-        var topic = new NewTopic(load.topic, load.partitions, (short) 1);
+        var topic = new NewTopic(load.topic, load.partitions, (short) Math.min(3, brokers.size()));
         admin.createTopics(List.of(topic)).all().get();
         load.awaitLeaders(admin);
-        String figures = load.measure(isDrain, broker, orders.nextInt(), orders.nextInt());
+        String figures = load.measure(kind, brokers, orders.nextInt(), orders.nextInt());
         admin.deleteTopics(List.of(load.topic)).all().get();
-        Thread.sleep(1_000); // The broker deletes the files before the other system's turn.
+        // The brokers delete the files before the other system's turn.
+        Thread.sleep(1_000 + 3L * load.partitions);
         System.out.println(figures);
       }
     }
   }
 
   private static TcpClients of(String kind, int number, String[] words) {
-    boolean isOwnClient = words.length > 2 && !kind.equals("apache");
+    boolean isOwnClient = words.length > 2 && !kind.equals("apache") && !kind.equals("mixed");
     String address = words[isOwnClient ? 2 : 1];
     return switch (kind) {
       case "send", "drain" -> new TcpClients(isOwnClient, address, number, 1, PARTITIONS);
       case "many", "apache" ->
           new TcpClients(isOwnClient, address, MANY_VALUE_BYTES, number, MANY_PARTITIONS);
+      case "through", "mixed" ->
+          new TcpClients(isOwnClient, address, THROUGH_VALUE_BYTES, 1, number);
       default -> throw new IllegalArgumentException("there is no case " + kind);
     };
   }
@@ -103,25 +118,34 @@ final class TcpClients {
     for (int tries = 0; tries < 500 && !admin.listTopics().names().get().contains(topic); tries++) {
       Thread.sleep(10);
     }
-    for (int at = 0; at < partitions; at++) {
-      admin.listOffsets(Map.of(new TopicPartition(topic, at), OffsetSpec.latest())).all().get();
+    for (TopicPartition partition : allPartitions()) {
+      admin.listOffsets(Map.of(partition, OffsetSpec.latest())).all().get();
     }
   }
 
-  private String measure(boolean isDrain, ProcessHandle broker, int warmUpSeconds, int seconds)
+  private List<TopicPartition> allPartitions() {
+    return IntStream.range(0, partitions).mapToObj(at -> new TopicPartition(topic, at)).toList();
+  }
+
+  private String measure(String kind, List<ProcessHandle> brokers, int warmUpSeconds, int seconds)
       throws Exception {
+    boolean isDrain = kind.equals("drain");
     if (isDrain) {
       send(BACKLOG_BYTES / value.length);
     }
     List<FutureTask<Void>> loads = new ArrayList<>();
     for (int i = 0; i < clients; i++) {
       loads.add(new FutureTask<>(() -> run(isDrain)));
-      new Thread(loads.get(i)).start();
     }
+    isChecked = kind.equals("through") || kind.equals("mixed");
+    if (isChecked) {
+      loads.add(new FutureTask<>(this::readAll));
+    }
+    loads.forEach(load -> new Thread(load).start());
     Thread.sleep(1_000L * warmUpSeconds);
-    long[] before = counters(broker);
+    long[] before = counters(brokers);
     Thread.sleep(1_000L * seconds);
-    long[] after = counters(broker);
+    long[] after = counters(brokers);
     isRunning = false;
     for (FutureTask<Void> load : loads) {
       load.get();
@@ -138,9 +162,12 @@ final class TcpClients {
         (after[3] - before[3]) / count / 1e3);
   }
 
-  private long[] counters(ProcessHandle broker) {
+  private long[] counters(List<ProcessHandle> brokers) {
     return new long[] {
-      records.sum(), System.nanoTime(), cpuNanos(ProcessHandle.current()), cpuNanos(broker)
+      isChecked ? read : records.sum(),
+      System.nanoTime(),
+      cpuNanos(ProcessHandle.current()),
+      brokers.stream().mapToLong(TcpClients::cpuNanos).sum()
     };
   }
 
@@ -158,7 +185,59 @@ final class TcpClients {
         drainWithKafkaClient();
       }
     }
+    isSent = true;
     return null;
+  }
+
+  /** Reads until it has all that was acknowledged, and requires each key's records in order. */
+  private Void readAll() throws Exception {
+    int[] next = IntStream.range(0, KEYS.length).toArray();
+    if (isOwnClient) {
+      try (var consumer = ownConsumer()) {
+        while (expectsMore()) {
+          consumer.poll(POLL).forEach(record -> check(record.valueBytes(), next));
+        }
+      }
+    } else {
+      try (var consumer = kafkaConsumer()) {
+        while (expectsMore()) {
+          consumer.poll(POLL).forEach(record -> check(record.value(), next));
+        }
+      }
+    }
+    return null;
+  }
+
+  private boolean expectsMore() {
+    read = checked;
+    return !isSent || read < records.sum();
+  }
+
+  private void check(byte[] arrived, int[] next) {
+    int number = ByteBuffer.wrap(arrived).getInt();
+    if (next[number % KEYS.length] != number) {
+      throw new IllegalStateException("record " + number + " is repeated or out of order");
+    }
+    next[number % KEYS.length] += KEYS.length;
+    checked++;
+  }
+
+  private byte[] valueOf(int number) {
+    return isChecked ? ByteBuffer.wrap(value.clone()).putInt(number).array() : value;
+  }
+
+  private BlockingConsumer ownConsumer() throws Exception {
+    var consumer = BlockingConsumer.open(Map.of("bootstrap.servers", address));
+    consumer.subscribe(Subscription.topics(topic).from(StartPosition.earliest()));
+    return consumer;
+  }
+
+  private KafkaConsumer<byte[], byte[]> kafkaConsumer() {
+    var bytes = new ByteArrayDeserializer();
+    var consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", address), bytes, bytes);
+    consumer.assign(allPartitions());
+    consumer.seekToBeginning(consumer.assignment());
+    return consumer;
   }
 
   private void send(int count) throws Exception {
@@ -166,7 +245,7 @@ final class TcpClients {
       Completable<RecordMetadata> done = (written, cause) -> onSent(cause);
       try (var producer = BlockingProducer.open(Map.of("bootstrap.servers", address))) {
         for (int i = 0; i < count && isRunning; i++) {
-          producer.send(new ProducerRecord(topic, KEYS[i % KEYS.length], value), done);
+          producer.send(new ProducerRecord(topic, KEYS[i % KEYS.length], valueOf(i)), done);
         }
       }
       return;
@@ -177,7 +256,7 @@ final class TcpClients {
       for (int i = 0; i < count && isRunning; i++) {
         byte[] key = KEYS[i % KEYS.length];
         producer.send(
-            new org.apache.kafka.clients.producer.ProducerRecord<>(topic, key, value), done);
+            new org.apache.kafka.clients.producer.ProducerRecord<>(topic, key, valueOf(i)), done);
       }
     }
   }
@@ -191,8 +270,7 @@ final class TcpClients {
   }
 
   private void drainWithOwnClient() throws Exception {
-    try (var consumer = BlockingConsumer.open(Map.of("bootstrap.servers", address))) {
-      consumer.subscribe(Subscription.topics(topic).from(StartPosition.earliest()));
+    try (var consumer = ownConsumer()) {
       for (int leftBytes = BACKLOG_BYTES; leftBytes >= value.length && isRunning; ) {
         var polled = consumer.poll(POLL);
         for (var record : polled) {
@@ -204,12 +282,8 @@ final class TcpClients {
   }
 
   private void drainWithKafkaClient() {
-    var bytes = new ByteArrayDeserializer();
-    var consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", address), bytes, bytes);
+    var consumer = kafkaConsumer();
     try {
-      consumer.assign(
-          IntStream.range(0, partitions).mapToObj(at -> new TopicPartition(topic, at)).toList());
-      consumer.seekToBeginning(consumer.assignment());
       for (int leftBytes = BACKLOG_BYTES; leftBytes >= value.length && isRunning; ) {
         var polled = consumer.poll(POLL);
         for (var record : polled) {

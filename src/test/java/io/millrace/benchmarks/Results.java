@@ -18,6 +18,14 @@ final class Results {
                       "throughput", "end-to-end", "records/s", "end to end", Measure.THROUGHPUT),
                   new Source("throughput", "end-to-end", "p50 ms", "end to end", Measure.P50),
                   new Source("throughput", "end-to-end", "p99 ms", "end to end", Measure.P99)),
+              List.of(
+                  client("partitions", "through-1000", "1,000 partitions"),
+                  client("partitions", "through-100", "100 partitions"),
+                  client("partitions", "through-12", "12 partitions"),
+                  client("partitions", "mixed-1000", "Kafka's clients, 1,000 partitions"),
+                  client("slow-disk", "through-1000", "1,000 partitions, slow disk"),
+                  client("cluster", "through-12", "three nodes, 12 partitions"),
+                  client("cluster", "through-1000", "three nodes, 1,000 partitions")),
               paced("steady", "12-partitions-tuned", "one broker"),
               paced("replicas", "3-replicas", "three replicas"),
               List.of(
