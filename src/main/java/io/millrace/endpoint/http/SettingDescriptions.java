@@ -1,5 +1,6 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.model.config.FlushModes;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
@@ -42,7 +43,7 @@ final class SettingDescriptions {
             .put("name", setting.name())
             .put("area", setting.area())
             .put("kind", isChoice ? "choice" : setting.unit().isEmpty() ? "text" : setting.unit())
-            .put("default", text(values, setting))
+            .put("default", FlushModes.textOf(values, setting))
             .put("accepts", setting.range())
             .put("text", setting.documentation());
     return isChoice ? json.put("choices", new JsonArray(setting.choices())) : json;
@@ -57,13 +58,11 @@ final class SettingDescriptions {
       if (!isDefault || !isQuiet(setting)) {
         json.put(
             setting.name(),
-            new JsonObject().put("value", text(values, setting)).put("default", isDefault));
+            new JsonObject()
+                .put("value", FlushModes.textOf(values, setting))
+                .put("default", isDefault));
       }
     }
     return json;
-  }
-
-  private static <T> String text(SettingValues values, Setting<T> setting) {
-    return setting.format(values.get(setting));
   }
 }

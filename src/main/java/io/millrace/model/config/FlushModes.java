@@ -23,6 +23,13 @@ public final class FlushModes {
         || (settings.isGiven(FLUSH_MODE) && settings.get(FLUSH_MODE) == FlushMode.ACK);
   }
 
+  /** The value of a topic setting as users are shown it: for flush.mode, the mode in effect. */
+  public static <T> String textOf(SettingValues settings, Setting<T> setting) {
+    return setting.equals(FLUSH_MODE)
+        ? FLUSH_MODE.format(flushesBeforeAck(settings) ? FlushMode.ACK : FlushMode.ASYNC)
+        : setting.format(settings.get(setting));
+  }
+
   /** The mode without a given flush.mode: async only for those who have asked for few fsyncs. */
   public static FlushMode defaultOf(SettingValues settings) {
     boolean wantsFewFsyncs =

@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -140,7 +139,9 @@ public final class NodeSettings {
 
   /** The values that a broker setting has at each source; the first is in force. */
   public List<SettingLevel> levels(Setting<?> setting) {
-    return levels(setting.name(), setting.defaultText());
+    return setting.name().equals(TopicDefaults.brokerWide(TopicSettings.FLUSH_MODE))
+        ? levelsOfTopicDefault(TopicSettings.FLUSH_MODE)
+        : levels(setting.name(), setting.defaultText());
   }
 
   /** As {@link #levels(Setting)}, for the default of a topic setting. */
@@ -152,7 +153,7 @@ public final class NodeSettings {
   private List<SettingLevel> levelsOfTopicDefault(Setting<?> setting, SettingValues inForce) {
     String defaultText =
         setting == TopicSettings.FLUSH_MODE
-            ? FlushModes.defaultOf(inForce).name().toLowerCase(Locale.ROOT)
+            ? TopicSettings.FLUSH_MODE.format(FlushModes.defaultOf(inForce))
             : setting.defaultText();
     return levels(TopicDefaults.brokerWide(setting), defaultText);
   }
