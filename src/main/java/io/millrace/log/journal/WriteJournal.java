@@ -55,8 +55,10 @@ public final class WriteJournal implements Journal, Closeable {
 
   private static final long EARLY_RELEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** With many segments that age is higher, so that 500 are synced in a second. */
-  private static final long NANOS_PER_SEGMENT = TimeUnit.MILLISECONDS.toNanos(2);
+  /** The fsync of a segment has a fixed cost, so each must also have this age or this size. */
+  private static final long NANOS_PER_SEGMENT = TimeUnit.MILLISECONDS.toNanos(8);
+
+  private static final long BYTES_PER_SEGMENT = 128 << 10;
 
   private final Disk disk;
   private final Path directory;
@@ -300,10 +302,13 @@ public final class WriteJournal implements Journal, Closeable {
   }
 
   private boolean isReleaseDue(Generation generation) {
-    long ageNanos = Math.max(EARLY_RELEASE_NANOS, generation.segmentCount() * NANOS_PER_SEGMENT);
+    long ageNanos = time.monotonicNanos() - releasedNanos;
+    int segments = generation.segmentCount();
     return generation.isNearlyFull()
         || (generation.position() >= EARLY_RELEASE_BYTES
-            && time.monotonicNanos() - releasedNanos >= ageNanos);
+            && ageNanos >= EARLY_RELEASE_NANOS
+            && (ageNanos >= segments * NANOS_PER_SEGMENT
+                || generation.position() >= segments * BYTES_PER_SEGMENT));
   }
 
   private boolean maintain() {
