@@ -216,6 +216,11 @@ final class TransactionRequests {
 
   private void addPartitions(
       TransactionBatch batch, long requestId, AddPartitions request, TransactionValue value) {
+    // Each partition asks for itself with its first batch, so this case must be cheap.
+    if (request.partitions().size() == 1 && value.has(request.partitions().get(0).id())) {
+      batch.reply(requestId, TransactionReply.Done.SUCCESS);
+      return;
+    }
     Set<PartitionId> known = new HashSet<>();
     value.partitions().forEach(partition -> known.add(partition.id()));
     List<TransactionPartition> added =
@@ -245,9 +250,7 @@ final class TransactionRequests {
 
   private static void verifyPartition(
       TransactionBatch batch, long requestId, VerifyPartition request, TransactionValue value) {
-    boolean isIn =
-        value.partitions().stream().anyMatch(one -> one.id().equals(request.partition()));
-    if (isIn) {
+    if (value.has(request.partition())) {
       batch.reply(requestId, TransactionReply.Done.SUCCESS);
     } else {
       refuse(

@@ -1,5 +1,6 @@
 package io.millrace.transaction;
 
+import io.millrace.model.PartitionId;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionPartition;
 import io.millrace.model.transaction.TransactionState;
@@ -86,6 +87,15 @@ public record TransactionValue(
 
   boolean isOngoing() {
     return state == TransactionState.ONGOING;
+  }
+
+  boolean has(PartitionId partition) {
+    for (TransactionPartition each : partitions) {
+      if (each.id().equals(partition)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether the transaction is decided, and how. */

@@ -14,6 +14,7 @@ import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.ProducerTransaction;
+import io.millrace.model.transaction.TransactionPartition;
 import io.millrace.model.transaction.TransactionReply;
 import io.millrace.model.transaction.TransactionReply.ProducerGiven;
 import io.millrace.model.transaction.TransactionRequest;
@@ -110,7 +111,8 @@ final class TransactionalProducer {
               }
               content.commitId().ifPresent(id -> requireNext(id, given.lastCommitId()));
               session = given.producer();
-              return append(content)
+              return addPartitions(content)
+                  .compose(added -> append(content))
                   .compose(written -> commit(commitId))
                   .onFailure(cause -> abort())
                   .compose(ended -> awaitMarkers(ended.producer()))
@@ -156,6 +158,22 @@ final class TransactionalProducer {
               requireNone(reply.error(), reply.reason());
               return reply;
             });
+  }
+
+  /**
+   * Adds the partitions in one step. Otherwise each would add itself with its first batch, and the
+   * coordinator would store the whole list again each time.
+   */
+  private Future<?> addPartitions(TransactionContent content) {
+    if (content.partitions().size() < 2) {
+      return Future.succeededFuture();
+    }
+    long imageVersion = services.clients().image().version();
+    List<TransactionPartition> all =
+        content.partitions().stream()
+            .map(partition -> new TransactionPartition(partition.id(), imageVersion))
+            .toList();
+    return retry(() -> ask(new AddPartitions(transactionalId, session, all)));
   }
 
   private Future<?> append(TransactionContent content) {

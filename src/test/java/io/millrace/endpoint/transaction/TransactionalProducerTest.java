@@ -153,16 +153,40 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
     assertThat(nowNanos).isZero();
   }
 
+  @Test
+  void shouldAddAllPartitionsInOneRequest() {
+    // given
+    PartitionId other = new PartitionId(PARTITION.topicId(), 1);
+    partitions.open(other);
+
+    // when
+    Future<Outcome> outcome = write(List.of(PARTITION, other));
+
+    // then
+    assertThat(errorOf(outcome)).isEqualTo(ErrorCode.NONE);
+    assertThat(asked)
+        .filteredOn(AddPartitions.class::isInstance)
+        .map(request -> ((AddPartitions) request).partitions().size())
+        .containsExactly(2, 0);
+  }
+
   private Future<Outcome> write() {
+    return write(List.of(PARTITION));
+  }
+
+  private static PartitionBatches oneRecordFor(PartitionId id) {
     RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 100);
     batch.append(1, new byte[1], null, List.of());
+    return new PartitionBatches(
+        id,
+        new TopicPartition(new TopicName("t"), id.partition()),
+        List.of(new Batch(batch.build(), result -> {})));
+  }
+
+  private Future<Outcome> write(List<PartitionId> to) {
     TransactionContent content =
         new TransactionContent(
-            List.of(
-                new PartitionBatches(
-                    PARTITION,
-                    new TopicPartition(new TopicName("t"), 0),
-                    List.of(new Batch(batch.build(), result -> {})))),
+            to.stream().map(TransactionalProducerTest::oneRecordFor).toList(),
             Optional.empty(),
             Optional.empty());
     return pool.write(content, nowNanos + TimeUnit.SECONDS.toNanos(1));
