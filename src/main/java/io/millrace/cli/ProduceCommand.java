@@ -219,8 +219,7 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
 
   private Map<String, String> settings() {
     Map<String, String> chosen =
-        new LinkedHashMap<>(
-            Map.of("acks", acks, "compression.type", compression, "linger.ms", "5"));
+        new LinkedHashMap<>(Map.of("acks", acks, "compression.type", compression));
     if (!isAcksAll()) {
       chosen.put("enable.idempotence", "false");
     }

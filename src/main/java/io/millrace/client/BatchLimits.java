@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.model.Acks;
 import io.millrace.model.config.SettingValues;
 import io.millrace.record.CompressionType;
+import io.millrace.record.RecordBatchBuilder;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -46,13 +47,13 @@ record BatchLimits(
   }
 
   /**
-   * The memory for a batch of this size. A compressed batch begins with {@code batch.size}, which
-   * bounds the number of open codecs.
+   * The memory for a batch of this size. A batch that is large enough to open its codec takes at
+   * least {@code batch.size}, which bounds the number of open codecs.
    */
   long memoryFor(long sizeBytes) {
-    long usualBytes =
-        Math.max(
-            ArrayPool.sizeFor(sizeBytes), compression == CompressionType.NONE ? 0 : batchBytes);
+    boolean hasCodec =
+        compression != CompressionType.NONE && sizeBytes >= RecordBatchBuilder.CODEC_PIECE_BYTES;
+    long usualBytes = Math.max(ArrayPool.sizeFor(sizeBytes), hasCodec ? batchBytes : 0);
     return Math.max(sizeBytes, Math.min(usualBytes, maxMemoryBytes()));
   }
 }

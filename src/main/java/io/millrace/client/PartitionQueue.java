@@ -231,7 +231,9 @@ final class PartitionQueue {
     return rises;
   }
 
-  /** Whether a backlog can hold back a batch. A given {@code linger.ms} is its longest wait. */
+  /**
+   * Whether the producer chooses how long a batch lingers, since {@code linger.ms} is not given.
+   */
   boolean isAdaptive() {
     return linger != null;
   }

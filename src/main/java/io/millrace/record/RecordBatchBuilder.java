@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * native memory.
  */
 public final class RecordBatchBuilder implements AutoCloseable {
+  /** A builder opens its codec once it has this many bytes, or when the batch is built. */
+  public static final int CODEC_PIECE_BYTES = RecordOutput.PIECE_BYTES;
+
   /** Attributes, three lengths or counts and two deltas, each with its largest size. */
   private static final int MAX_RECORD_OVERHEAD_BYTES =
       1 + 5 * Varints.MAX_INT_BYTES + Varints.MAX_LONG_BYTES;

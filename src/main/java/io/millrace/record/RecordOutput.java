@@ -10,17 +10,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The output for the records of one batch, with room for the batch's header before them: one array
- * without compression, otherwise a codec that gets the array's content in pieces of some KiB.
+ * without compression, otherwise a codec that gets the array's content in pieces of some KiB. The
+ * codec is opened for the first piece, so an output with few records takes little memory.
  *
  * <p>Threading: one thread at a time. Close it: compressors hold native memory.
  */
 final class RecordOutput implements AutoCloseable {
-  private static final int PIECE_BYTES = 16 * 1024;
+  static final int PIECE_BYTES = 16 * 1024;
   private static final int MIN_CAPACITY_BYTES = BatchHeader.SIZE_BYTES + 64;
   private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
 
-  private final @Nullable ByteBufferOutputStream compressed;
-  private final @Nullable OutputStream codec;
+  private final CompressionType compression;
+  private final int expectedBytes;
+  private @Nullable ByteBufferOutputStream compressed;
+  private @Nullable OutputStream codec;
   private byte[] bytes;
   private int at;
   private long heldBackBytes; // At most this many are in the codec and not in its output yet.
@@ -45,16 +48,10 @@ final class RecordOutput implements AutoCloseable {
    */
   RecordOutput(CompressionType compression, byte[] memory, int expectedBytes) {
     bytes = memory.length < MIN_CAPACITY_BYTES ? new byte[MIN_CAPACITY_BYTES] : memory;
-    if (compression == CompressionType.NONE) {
-      at = BatchHeader.SIZE_BYTES;
-      compressed = null;
-      codec = null;
-    } else {
-      compressed = new ByteBufferOutputStream(Math.max(expectedBytes, MIN_CAPACITY_BYTES));
-      compressed.position(BatchHeader.SIZE_BYTES);
-      codec = compression.compressTo(compressed);
-      lastPosition = compressed.position();
-    }
+    compression.requireCodec();
+    this.compression = compression;
+    this.expectedBytes = Math.max(expectedBytes, MIN_CAPACITY_BYTES);
+    at = compression == CompressionType.NONE ? BatchHeader.SIZE_BYTES : 0;
   }
 
   /** The array to write the next {@code count} bytes to, from {@link #position} on. */
@@ -80,14 +77,20 @@ final class RecordOutput implements AutoCloseable {
   /** A record was written, up to this position. */
   void wrote(int position) {
     at = position;
-    if (at >= PIECE_BYTES && codec != null) {
+    if (at >= PIECE_BYTES) {
       compressPiece();
     }
   }
 
   private void compressPiece() {
-    if (compressed == null || codec == null) {
+    if (compression == CompressionType.NONE) {
       return;
+    }
+    if (compressed == null || codec == null) {
+      compressed = new ByteBufferOutputStream(expectedBytes);
+      compressed.position(BatchHeader.SIZE_BYTES);
+      codec = compression.compressTo(compressed);
+      lastPosition = compressed.position();
     }
     try {
       codec.write(bytes, 0, at);
@@ -108,7 +111,12 @@ final class RecordOutput implements AutoCloseable {
    * otherwise as if the codec could not compress what it holds back.
    */
   long sizeBytes() {
-    return compressed == null ? at : compressed.position() + heldBackBytes + at;
+    if (compression == CompressionType.NONE) {
+      return at;
+    }
+    return (compressed == null ? BatchHeader.SIZE_BYTES : compressed.position())
+        + heldBackBytes
+        + at;
   }
 
   /** Closes the output; returns the batch, whose header is still to be written. */

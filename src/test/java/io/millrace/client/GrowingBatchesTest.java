@@ -81,10 +81,11 @@ class GrowingBatchesTest {
         .orElseThrow();
   }
 
-  @Test
-  void shouldHoldARecordForEachOfManyPartitionsInLittleMemory() {
+  @ParameterizedTest
+  @CsvSource({"none", "lz4"})
+  void shouldHoldARecordForEachOfManyPartitionsInLittleMemory(String compression) {
     // given
-    Producer producer = producer(4_000, 1);
+    Producer producer = producer(4_000, 1, "compression.type", compression);
 
     // when
     IntStream.range(0, 4_000).forEach(partition -> send(producer, partition, 100));
@@ -232,7 +233,7 @@ class GrowingBatchesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"client.id,1,8,15", "client.id,60,35,50", "linger.ms,1,35,50"})
+  @CsvSource({"client.id,1,8,15", "client.id,60,35,50", "linger.ms,1,8,15", "linger.ms,60,35,50"})
   void shouldSendOneBatchForEachRoundTripOnlyToABrokerThatIsBehind(
       String name, int firstAckMs, int least, int most) {
     // given
