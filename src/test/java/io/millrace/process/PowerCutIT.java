@@ -9,7 +9,6 @@ import io.millrace.testing.Http;
 import io.millrace.testing.Seeds;
 import io.millrace.testing.TestNodes;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -107,23 +106,27 @@ class PowerCutIT {
       nodes.start(Path.of(RELEASED_JAR));
       Payments payments =
           Await.until(() -> new Payments(plan, "payments", JsonObject.of("flush.mode", "ack")));
-      Path secondFile = plan.data(1).resolve("write-journal.1");
-      Await.until(
-          "the write-ahead log is in use",
-          () -> {
-            payments.write();
-            return Files.exists(secondFile);
-          });
-      payments.write();
+      boolean hasReplayed = false;
+      for (int cuts = 0; !hasReplayed; cuts++) {
+        assertThat(cuts).as("cuts that took nothing from the segments").isLessThan(SPARE_CUTS);
+        if (cuts > 0) {
+          nodes.kill(plan.ids());
+          nodes.start(Path.of(RELEASED_JAR));
+        }
+        // It creates the write-ahead log during the first of these.
+        for (int writes = 0; writes < 50; writes++) {
+          payments.write();
+        }
 
-      // when
-      nodes.cutPower(plan.ids());
-      long leftBytes = segmentBytes(plan.data(1));
-      nodes.start();
+        // when
+        nodes.cutPower(plan.ids());
+        long leftBytes = segmentBytes(plan.data(1));
+        nodes.start();
 
-      // then
-      payments.check();
-      assertThat(segmentBytes(plan.data(1))).as("with the replayed bytes").isGreaterThan(leftBytes);
+        // then
+        payments.check();
+        hasReplayed = segmentBytes(plan.data(1)) > leftBytes;
+      }
     }
   }
 
