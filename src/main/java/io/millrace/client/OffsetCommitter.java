@@ -47,6 +47,9 @@ final class OffsetCommitter implements Committer {
    */
   private final Map<TopicPartition, CommittedOffset> carried = new HashMap<>();
 
+  /** The last commit of any kind for each assigned partition. */
+  private final Map<TopicPartition, Last> last = new HashMap<>();
+
   private boolean isAutomatic;
   private int intervalMs;
   private Completable<Map<TopicPartition, CommittedOffset>> listener = OffsetCommitter::logFailure;
@@ -54,6 +57,15 @@ final class OffsetCommitter implements Committer {
 
   /** The last automatic commit of a partition. */
   private record Sent(long offset, Future<?> outcome) {}
+
+  private static final class Last {
+    private final CommittedOffset sent;
+    private @Nullable CommittedOffset confirmed;
+
+    Last(CommittedOffset sent) {
+      this.sent = sent;
+    }
+  }
 
   /**
    * @param assigned a live view of the member's partitions
@@ -125,6 +137,7 @@ final class OffsetCommitter implements Committer {
   public void drop(Set<TopicPartition> partitions) {
     committed.keySet().removeAll(partitions);
     carried.keySet().removeAll(partitions);
+    last.keySet().removeAll(partitions);
   }
 
   /** Commits offsets from before a lost connection. Later positions do not fall below them. */
@@ -185,10 +198,10 @@ final class OffsetCommitter implements Committer {
 
   private boolean isSent(
       Map.Entry<TopicPartition, CommittedOffset> position, Predicate<Future<?>> outcome) {
-    Sent last = committed.get(position.getKey());
-    return last != null
-        && last.offset() == position.getValue().offset()
-        && outcome.test(last.outcome());
+    Sent sent = committed.get(position.getKey());
+    return sent != null
+        && sent.offset() == position.getValue().offset()
+        && outcome.test(sent.outcome());
   }
 
   /** The positions that may be committed. */
@@ -211,6 +224,36 @@ final class OffsetCommitter implements Committer {
     return positions;
   }
 
+  /**
+   * As {@link #commit}, but sends no position that the broker has confirmed as the last one. One is
+   * sent in any case, so that a member which was removed from its group is told.
+   */
+  Future<Map<TopicPartition, CommittedOffset>> commitMoved(
+      Map<TopicPartition, CommittedOffset> positions) {
+    Map<TopicPartition, CommittedOffset> moved = new LinkedHashMap<>();
+    Map<TopicPartition, CommittedOffset> all = new LinkedHashMap<>();
+    positions.forEach(
+        (partition, position) -> {
+          Last before = last.get(partition);
+          if (before != null && before.confirmed != null && before.sent.equals(position)) {
+            all.put(partition, before.confirmed);
+          } else {
+            moved.put(partition, position);
+          }
+        });
+    if (moved.isEmpty()) {
+      positions.entrySet().stream()
+          .limit(1)
+          .forEach(one -> moved.put(one.getKey(), one.getValue()));
+    }
+    return commit(moved)
+        .map(
+            confirmed -> {
+              all.putAll(confirmed);
+              return all;
+            });
+  }
+
   /** Commits these positions, after all commits that were requested before. */
   Future<Map<TopicPartition, CommittedOffset>> commit(
       Map<TopicPartition, CommittedOffset> positions) {
@@ -225,7 +268,15 @@ final class OffsetCommitter implements Committer {
       return Future.succeededFuture(Map.of());
     }
     List<CommitPosition> offsets = new ArrayList<>();
-    positions.forEach((partition, position) -> offsets.add(position.in(partition)));
+    Map<TopicPartition, Last> sent = new HashMap<>();
+    positions.forEach(
+        (partition, position) -> {
+          offsets.add(position.in(partition));
+          if (assigned.contains(partition)) {
+            sent.put(partition, new Last(position));
+          }
+        });
+    last.putAll(sent);
     int ofStream = state.streamId();
     Promise<Committed> done = Promise.promise();
     state
@@ -234,6 +285,13 @@ final class OffsetCommitter implements Committer {
             id -> new Commit(id, ofStream, offsets),
             requestTimeoutMs,
             Reply.of(Committed.class, done::complete, done::fail));
-    return done.future().map(reply -> AdminGroupRequests.taken(reply.getOffsets()));
+    return done.future()
+        .map(
+            reply -> {
+              Map<TopicPartition, CommittedOffset> taken =
+                  AdminGroupRequests.taken(reply.getOffsets());
+              sent.forEach((partition, commit) -> commit.confirmed = taken.get(partition));
+              return taken;
+            });
   }
 }

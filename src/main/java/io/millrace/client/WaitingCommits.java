@@ -226,8 +226,9 @@ final class WaitingCommits {
   private Future<Map<TopicPartition, CommittedOffset>> commitCurrent(Entry entry) {
     if (entry.isExplicit) {
       entry.offsets.keySet().forEach(this::onSought);
+      return committer.commit(entry.offsets);
     }
-    return committer.commit(committer.notBelowCarried(entry.offsets));
+    return committer.commitMoved(committer.notBelowCarried(entry.offsets));
   }
 
   private Future<Map<TopicPartition, CommittedOffset>> carryOver(Entry entry) {

@@ -686,6 +686,34 @@ class GroupConsumerTest {
   }
 
   @Test
+  void shouldSendOnlyThePositionsThatTheBrokerHasNotConfirmed() {
+    // given
+    Consumer consumer = member("enable.auto.commit", "false");
+    assign(1, 7, 0, 20);
+    assign(1, 7, 1, 50);
+    consumer.commit();
+    loop.runFor(100);
+
+    // when
+    send(1, 1, 50, "moves the second");
+    Future<Map<TopicPartition, CommittedOffset>> moved = consumer.commit();
+    loop.runFor(100);
+    consumer.commit(Map.of(SECOND, CommittedOffset.at(10)));
+    consumer.commit();
+    loop.runFor(100);
+    refusal = ErrorCode.ILLEGAL_GENERATION;
+    Future<?> unmoved = consumer.commit();
+    loop.runFor(100);
+
+    // then
+    assertThat(commits())
+        .map(positions -> positions.stream().map(CommitPosition::getOffset).toList())
+        .containsExactly(List.of(20L, 50L), List.of(51L), List.of(10L), List.of(51L), List.of(20L));
+    assertThat(moved.result()).containsOnlyKeys(FIRST, SECOND);
+    assertThat(unmoved.failed()).as("the member learns that it was removed").isTrue();
+  }
+
+  @Test
   void shouldNotUndoACarriedCommitAutomatically() {
     // given
     Consumer consumer = member();
