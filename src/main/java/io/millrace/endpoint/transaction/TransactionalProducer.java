@@ -9,9 +9,11 @@ import io.millrace.endpoint.transaction.TransactionContent.PartitionBatches;
 import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionPartition;
@@ -165,15 +167,29 @@ final class TransactionalProducer {
    * coordinator would store the whole list again each time.
    */
   private Future<?> addPartitions(TransactionContent content) {
-    if (content.partitions().size() < 2) {
-      return Future.succeededFuture();
-    }
-    long imageVersion = services.clients().image().version();
+    ClusterImage image = services.clients().image();
     List<TransactionPartition> all =
         content.partitions().stream()
-            .map(partition -> new TransactionPartition(partition.id(), imageVersion))
+            .map(PartitionBatches::id)
+            .filter(id -> takesMarkers(image, id))
+            .map(id -> new TransactionPartition(id, image.version()))
             .toList();
-    return retry(() -> ask(new AddPartitions(transactionalId, session, all)));
+    return all.size() < 2
+        ? Future.succeededFuture()
+        : retry(() -> ask(new AddPartitions(transactionalId, session, all)));
+  }
+
+  /**
+   * A partition that may refuse its batch has to add itself. It would refuse the abort's marker
+   * too, and the next transactions would wait for that.
+   */
+  private static boolean takesMarkers(ClusterImage image, PartitionId id) {
+    return image.topic(id.topicId()).filter(topic -> !topic.isInternal()).isPresent()
+        && image
+            .partition(id)
+            .filter(one -> one.leader().isPresent())
+            .filter(one -> one.inSyncReplicas().size() >= one.settledReplicas())
+            .isPresent();
   }
 
   private Future<?> append(TransactionContent content) {

@@ -19,6 +19,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ListedTransaction;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionReply;
@@ -32,10 +33,12 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +50,7 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
   private static final ProducerIdAndEpoch PRODUCER = new ProducerIdAndEpoch(7, 0);
 
   private final InMemoryPartitions partitions = new InMemoryPartitions();
+  private final InMemoryMetadata metadata = new InMemoryMetadata(partitions);
   private final List<TransactionRequest<?>> asked = new ArrayList<>();
   private Function<TransactionRequest<?>, ErrorCode> coordinator = request -> ErrorCode.NONE;
   private final Set<String> awaitingMarkers = new HashSet<>();
@@ -55,14 +59,7 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
           new ProducerPool.Services(
               this,
               this::later,
-              TestClients.of(
-                  new InMemoryMetadata(partitions),
-                  partitions,
-                  new NoGroups(),
-                  this,
-                  null,
-                  null,
-                  null),
+              TestClients.of(metadata, partitions, new NoGroups(), this, null, null, null),
               1_000),
           "pool-");
   private long nowNanos;
@@ -154,13 +151,14 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
   }
 
   @Test
-  void shouldAddAllPartitionsInOneRequest() {
+  void shouldAddThePartitionsInOneRequestExceptThoseThatMayRefuseAMarker() {
     // given
-    PartitionId other = new PartitionId(PARTITION.topicId(), 1);
-    partitions.open(other);
+    TopicName name = new TopicName("t");
+    TopicImage topic = metadata.createTopic(name, 3, Map.of(), false).result();
+    metadata.lead(name, 1, new NodeId(0), new NodeId(1), new NodeId(2));
 
     // when
-    Future<Outcome> outcome = write(List.of(PARTITION, other));
+    Future<Outcome> outcome = write(IntStream.range(0, 3).mapToObj(topic::partitionId).toList());
 
     // then
     assertThat(errorOf(outcome)).isEqualTo(ErrorCode.NONE);
