@@ -181,7 +181,8 @@ final class PartitionQueue {
   }
 
   private @Nullable ProduceBatch begin(long sizeBound, Begin mayBegin) {
-    long bytes = limits.memoryFor(sizeBound + ProduceBatch.OVERHEAD_BYTES);
+    long neededBytes = sizeBound + ProduceBatch.OVERHEAD_BYTES;
+    long bytes = neededBytes > limits.batchBytes() ? neededBytes : limits.memoryFor(neededBytes);
     if (mayBegin == Begin.NO || !reserve(bytes, mayBegin)) {
       return null;
     }

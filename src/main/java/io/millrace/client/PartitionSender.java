@@ -179,11 +179,11 @@ final class PartitionSender {
     if (sender.isHurried() || (oldest == null && queue.sendsWhenIdle())) {
       return Haste.LINGERS;
     }
-    if (oldest == null) {
+    if (oldest == null || !queue.isAdaptive()) {
       return Haste.READY;
     }
     boolean isBehind = wasLate || route.roundTrips().isLate(nowNanos - oldest.sentNanos());
-    return isBehind || (queue.isAdaptive() && awaitsGap(nowNanos)) ? Haste.AWAITED : Haste.READY;
+    return isBehind || awaitsGap(nowNanos) ? Haste.AWAITED : Haste.READY;
   }
 
   /**

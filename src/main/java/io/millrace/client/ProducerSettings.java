@@ -28,8 +28,8 @@ public final class ProducerSettings {
       Setting.integer("linger.ms", 5, 0, Integer.MAX_VALUE)
           .doc(
               "How long a batch waits for more records while it is not full. Unless this is set,"
-                  + " it waits only while its topic gets a steady stream and no thread waits"
-                  + " for a BlockingProducer's future. It can wait longer while the broker is behind.");
+                  + " it waits only while its topic gets a steady stream or the broker is behind,"
+                  + " and no thread waits for a BlockingProducer's future.");
   public static final Setting<CompressionType> COMPRESSION_TYPE =
       Setting.choice("compression.type", CompressionType.NONE)
           .doc("The compression codec for batches.");

@@ -81,6 +81,19 @@ class GrowingBatchesTest {
         .orElseThrow();
   }
 
+  @Test
+  void shouldTakeNoMoreMemoryForLargeRecordsThanTheyNeed() {
+    // given
+    Producer producer = producer(1, 1);
+
+    // when
+    IntStream.range(0, 1_500).forEach(each -> send(producer, 0, 17_000));
+
+    // then
+    flush(producer);
+    assertThat(sends).allMatch(Future::succeeded);
+  }
+
   @ParameterizedTest
   @CsvSource({"none", "lz4"})
   void shouldHoldARecordForEachOfManyPartitionsInLittleMemory(String compression) {
@@ -233,7 +246,7 @@ class GrowingBatchesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"client.id,1,8,15", "client.id,60,35,50", "linger.ms,1,8,15", "linger.ms,60,35,50"})
+  @CsvSource({"client.id,1,8,15", "client.id,60,35,50", "linger.ms,1,35,50"})
   void shouldSendOneBatchForEachRoundTripOnlyToABrokerThatIsBehind(
       String name, int firstAckMs, int least, int most) {
     // given
