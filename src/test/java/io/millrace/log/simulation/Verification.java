@@ -126,9 +126,23 @@ final class Verification {
     long promised = powerLost ? promise.durableEnd : promise.writtenEnd;
     check(end >= promised, () -> promise + " ends at " + end + ", promised " + promised);
     check(log.durableEndOffset() <= end, () -> promise + " is durable beyond its end");
+    if (found.isEmpty() && start > 0) {
+      verifySegmentNames(promise);
+    }
     promise.found(found, start, end, log);
     verifyTimestamps(promise, log, found);
     verifyProducers(promise, log);
+  }
+
+  /** The flush of the next record may sync nothing but its bytes. */
+  private void verifySegmentNames(PartitionPromise promise) throws IOException {
+    Path folder = world.directory().partition(promise.id).orElseThrow().path();
+    List<String> durable = world.disk.afterPowerLoss(Loss.ALL_DROPPED, 0).list(folder);
+    for (String name : world.disk.list(folder)) {
+      check(
+          !name.endsWith(".log") || durable.contains(name),
+          () -> promise + ": the name of " + name + " is not durable");
+    }
   }
 
   /** The first record that is not older than a time is found, at the start of any batch. */
