@@ -144,7 +144,9 @@ public enum Feature {
   /** Followers leave idle partitions in long fetches, which leaders answer in parts. */
   IDLE_FETCHES(14),
   /** Groups and queues store their first subscription to each topic, also a refused one. */
-  FIRST_SUBSCRIPTIONS(14);
+  FIRST_SUBSCRIPTIONS(14),
+  /** The first write with a message id gives its topic a window, which does not block a split. */
+  AUTOMATIC_ID_WINDOW(15);
 
   private final int version;
 
