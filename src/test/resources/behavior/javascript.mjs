@@ -28,7 +28,7 @@ export const everywhere = {
     const client = await connect(broker);
     const sent = await Promise.all(numbers(500).map((value) => client.send(topic, [{ key: 'k', value }])));
     return {
-      lastResult: sent.at(-1),
+      lastResult: sent.at(-1).map((result) => ({ ...result })),
       unknownPartition: await outcome(client.send(topic, [{ value: 'x', partition: 9 }])),
       group: await readUpTo(client.subscribe({ topics: [topic], group: topic, start: 'earliest' }), 499),
       lastRecords: await readUpTo(client.subscribe({ topics: [topic], lastRecords: 10 }), 499),

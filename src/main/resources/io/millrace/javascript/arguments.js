@@ -2,6 +2,7 @@
  * The checks of the arguments of calls. They throw a TypeError for a member that would be ignored, and for one that the server would take for a
  * broken message, which it answers by closing the connection of all calls.
  */
+import { isUint8Array } from './json.js';
 
 /** @typedef {Record<string, any>} Members an argument that is not checked yet */
 /** @typedef {{name: string, fits: (value: any) => boolean}} Kind the values that a member can have */
@@ -58,7 +59,7 @@ const OF_LOOKUPS = { partition: INT, select: TEXT, ...OF_READS };
 const DIRECTION = { name: '"backward" or "forward"', fits: (value) => value === 'backward' || value === 'forward' };
 const OF_HISTORY = { ...allOf(TEXT, 'before after select'), ...allOf(WHOLE, 'fromMs toMs'), direction: DIRECTION, limit: intFrom(1), ...OF_READS };
 /** @type {Kind} */
-export const BYTES = { name: 'a Uint8Array or a string of whole characters', fits: (value) => value instanceof Uint8Array || TEXT.fits(value) };
+export const BYTES = { name: 'a Uint8Array or a string of whole characters', fits: (value) => isUint8Array(value) || TEXT.fits(value) };
 const OF_ROWS = { prefix: BYTES, ...allOf(TEXT, 'after select'), limit: intFrom(1), ...OF_READS };
 
 /** The starts that use each kind of position; the first is meant if none is given. */
@@ -236,11 +237,14 @@ export function jobOptions(options) {
   return { subscription, settings: { concurrency, jobTimeoutMs, backoffMs, backoffMaxMs, onError } };
 }
 
+/** @type {<Given extends Members>(members: Given) => Given} */
+export const withListsCopied = (members) => /** @type {any} */ (Object.fromEntries(Object.entries(members).map(([name, value]) => [name, Array.isArray(value) ? [...value] : value])));
+
 /**
- * The members that have a value. The server refuses a name that it does not know even if it is null.
+ * The members that have a value, with copies of their lists. The server refuses a name that it does not know even if it is null.
  * @type {(members: Members) => Members}
  */
-const withoutNulls = (members) => Object.fromEntries(Object.entries(members).filter(([, value]) => value != null));
+const withoutNulls = (members) => Object.fromEntries(Object.entries(withListsCopied(members)).filter(([, value]) => value != null));
 
 /** @type {(given: Members) => Members} */
 export function lookupOptions(given) {

@@ -1,5 +1,6 @@
 /** Requests to erase records, and the markers by which a stream learns of an erasure. */
 import { BYTES, INT, OBJECT, TEXT, WHOLE, check, requireKind, toJson } from './arguments.js';
+import { isUint8Array, savable } from './json.js';
 import { toLookup, toRecord } from './records.js';
 
 /**
@@ -22,7 +23,7 @@ function toTarget(topic, target) {
   const { key, partition, offset } = target;
   // A member that is undefined by mistake must not widen the erasure from one record to its key.
   const names = Object.keys(target).sort().join();
-  if (names === 'key' && key != null) return { ...toLookup(topic, key, false), exact: key instanceof Uint8Array };
+  if (names === 'key' && key != null) return { ...toLookup(topic, key, false), exact: isUint8Array(key) };
   if (names === 'offset,partition' && (partition ?? -1) >= 0 && (offset ?? -1) >= 0) return { topic, partition: Number(partition), offset: String(offset) };
   throw new TypeError('erase needs either {key}, or the {partition, offset} of one record, and no other member');
 }
@@ -30,7 +31,7 @@ function toTarget(topic, target) {
 /** @type {(request: Request, topic: string, target: Fields) => Promise<Fields>} */
 export async function erase(request, topic, target) {
   const { erasureId, markers = [] } = await request({ type: 'erase', ...toTarget(topic, target) });
-  return { id: erasureId, markers: markers.map((/** @type {Fields} */ { partition, offset }) => ({ partition, offset: BigInt(offset) })) };
+  return { id: erasureId, markers: markers.map((/** @type {Fields} */ { partition, offset }) => savable({ partition, offset: BigInt(offset) })) };
 }
 
 /** @type {(request: Request, topic: string, erasureId: string, options: Fields) => Promise<Fields>} */
@@ -40,12 +41,12 @@ export async function describeErasure(request, topic, erasureId, options) {
   requireKind('the options', options, OBJECT);
   check(options, { rewriteNow: BOOLEAN });
   const { complete, waiting = [], copies = [] } = await request({ type: 'describeErasure', topic, erasureId, rewriteNow: options.rewriteNow ?? false });
-  return { complete, waiting, copies: copies.map((/** @type {Fields} */ copy) => ({ ...copy, untilMs: copy.untilMs < 0 ? null : BigInt(copy.untilMs) })) };
+  return { complete, waiting, copies: copies.map((/** @type {Fields} */ copy) => savable({ ...copy, untilMs: copy.untilMs < 0 ? null : BigInt(copy.untilMs) })) };
 }
 
 /** @type {(one: Bytes, other: Bytes) => boolean} */
 function isSameKey(one, other) {
-  if (!(one instanceof Uint8Array && other instanceof Uint8Array)) return one === other;
+  if (!(isUint8Array(one) && isUint8Array(other))) return one === other;
   return one.length === other.length && one.every((byte, at) => byte === other[at]);
 }
 
@@ -58,12 +59,12 @@ export function toErasure({ topic, partition, offset: markerOffset }, { erased, 
   const { key } = toRecord({}, { ...erased, timestampMs }, false);
   /** @param {Fields} record */
   const hasKey = (record) => (erased.keyJson === undefined ? isSameKey(record.key, key) : toJson(record.keyJson) === toJson(erased.keyJson));
-  return {
+  return savable({
     topic, partition, markerOffset, offset, key,
     needsReload: offset === null && key === null,
     covers(record) {
       if (record.topic !== topic || record.partition !== partition || record.offset >= markerOffset) return false;
       return offset === null ? key === null || hasKey(record) : record.offset === offset;
     },
-  };
+  });
 }

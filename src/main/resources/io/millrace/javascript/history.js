@@ -1,5 +1,6 @@
 /** The pages of a key's history, and the cursor at which a subscription began. */
 import { historyOptions } from './arguments.js';
+import { savable } from './json.js';
 import { parseExactly, toLookup, toRecord } from './records.js';
 
 /** @typedef {Record<string, any>} Reply */
@@ -14,6 +15,7 @@ const CRC32C_POLYNOMIAL = 0x82f63b78;
 export async function readHistory(request, topic, key, options) {
   if (topic == null || key == null) throw new TypeError('history needs a topic and a key');
   const asked = historyOptions(options);
+  const isParsed = asked.decode || options.decode === 'json';
   const type = 'fromMs' in asked || 'toMs' in asked ? 'getHistoryBetween' : 'getHistory';
   const message = { type, ...toLookup(topic, key, asked.decode), ...asked };
   let reply = await request(message);
@@ -23,8 +25,8 @@ export async function readHistory(request, topic, key, options) {
   const { records = [], decoded = [], gaps = [] } = reply;
   const found = asked.decode ? decoded.map(parseExactly) : records.map((fields) => ({ ...fields, key }));
   return {
-    records: found.map((fields) => toRecord({ topic, partition: fields.partition, offset: BigInt(fields.offset) }, fields, asked.decode || options.decode === 'json')),
-    gaps: gaps.map((gap) => ({ ...gap, topic, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) })),
+    records: found.map((fields) => toRecord({ topic, partition: fields.partition, offset: BigInt(fields.offset) }, fields, isParsed)),
+    gaps: gaps.map((gap) => savable({ ...gap, topic, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) })),
     previous,
     next: reply.next,
     more: reply.more,

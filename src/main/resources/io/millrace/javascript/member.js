@@ -76,7 +76,7 @@ export class GroupMember {
     // The start applies where the group has no offset yet, and the end of the log has moved on.
     const isMoving = this.#kept.size > 0 && ['latest', 'last'].includes(this.#options.start ?? 'latest');
     /** @type {Position[] | undefined} */
-    const offsets = isMoving ? this.kept : this.#options.offsets;
+    const offsets = isMoving ? this.kept.map((each) => this.#processedUpTo(each)) : this.#options.offsets;
     // With the ids of their topics, the offsets are not applied to a later topic of the same name.
     const ids = offsets?.map((each) => [keyOf(each), { partition: each.partition, nextOffset: 0, topicId: isMoving ? this.#positions.topicIdOf(keyOf(each)) : this.#firstIds.get(each.topic) }]);
     const known = [...new Map(/** @type {[string, Message][]} */ (ids)).values()].filter(({ topicId }) => topicId);
@@ -85,6 +85,16 @@ export class GroupMember {
       ...(offsets && stream.has('startRule') && { resumeToken: toCursor(stream.clusterId(), known) }),
       ...(this.#memberId && { memberId: this.#memberId, memberEpoch: this.#memberEpoch }),
     };
+  }
+
+  /**
+   * The part of a position that is processed for certain. A start counts as processed, since the group may commit it.
+   * @param {Position} position
+   */
+  #processedUpTo(position) {
+    const key = keyOf(position);
+    if (this.manual) return { ...position, offset: this.#committed.get(key) ?? position.offset };
+    return this.inHand && keyOf(this.inHand) === key ? this.inHand : position;
   }
 
   get isReleasing() {

@@ -1,4 +1,4 @@
-/** 64-bit numbers are bigint, so that they are exact. */
+/** 64-bit numbers are bigint, so that they are exact. JSON.stringify writes those of the client's results as strings, and their bytes in base64. */
 export interface Position {
   topic: string;
   partition: number;
@@ -293,7 +293,7 @@ export interface LatestOptions extends Partial<Versioning> {
 export type Condition = { ifKeyOffset: bigint | number } | { ifEndOffset: bigint | number };
 
 /**
- * A stream of records, for one loop. A record counts as processed when the loop asks for the next one, and the server sends no faster than that.
+ * A stream of records, for one loop; a second one gets a TypeError. A record counts as processed when the loop asks for the next one, and the server sends no faster than that.
  * After a lost connection the stream goes on with the next record; of a group, another member may have got those of the last five seconds again, if
  * it was given the partition meanwhile. The loop ends when all its topics are deleted, and with a MillraceError when the stream
  * cannot go on.
@@ -304,9 +304,12 @@ export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
    * reader ends or is closed before that.
    */
   readonly ready: Promise<void>;
-  /** Behind the records that the loop got: store them with its results to go on there with start continue. */
+  /**
+   * Behind the records that the loop got: store them with its results to go on there with start continue. Before the subscription has begun, they
+   * are its offsets, or the beginning of its topics with start earliest. Other starts have none until then.
+   */
   readonly positions: Position[];
-  /** The positions as text that also detects a truncated log. It is null before the subscription has begun, and in a group. */
+  /** The positions as text that also detects a truncated log. Before the subscription has begun, it stands for the given start, and is null for latest or a new table. It is null in a group. */
   readonly resumeToken: string | null;
   /** The cursor at which the subscription began, for history. It is set before the first record or onCaughtUp. In a group it stays null. */
   readonly startCursor: string | null;
@@ -319,7 +322,7 @@ export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
    * resolves with what it has committed. That leaves out lost partitions, and positions before the group's or after the loop's.
    */
   commit(positions?: (Position | SavedPosition)[]): Promise<Position[]>;
-  /** Ends the loop; leaving the loop does the same. */
+  /** Ends the subscription and the loop. Leaving the loop does the same, and so does the iterator's return or throw. */
   close(): void;
 }
 

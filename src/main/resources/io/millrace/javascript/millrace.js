@@ -12,8 +12,9 @@ import { readHistory } from './history.js';
 import { PresenceRows } from './presence.js';
 import { QueueStream } from './queue.js';
 import { Reader } from './reader.js';
-import { parseExactly, toLookup, toRecord } from './records.js';
+import { keyAtCall, parseExactly, toLookup, toRecord } from './records.js';
 import { readRows } from './rows.js';
+import { withStartOfToken } from './starts.js';
 import { JobWorker, QueueWorker } from './workers.js';
 import { Writes } from './writes.js';
 
@@ -84,7 +85,7 @@ export class Millrace extends EventTarget {
 
   subscribe(options, surplus) {
     refuseSurplus(surplus);
-    return this.#addReader(Reader, subscriptionOptions(options));
+    return this.#addReader(Reader, subscriptionOptions(withStartOfToken(options)));
   }
 
   work(options, handler, surplus) {
@@ -109,8 +110,9 @@ export class Millrace extends EventTarget {
     return this.#connection.addStream(Kind, subscription);
   }
 
-  async latest(topic, key, options = {}, surplus = undefined) {
+  async latest(topic, givenKey, options = {}, surplus = undefined) {
     refuseSurplus(surplus);
+    const key = keyAtCall(givenKey);
     const { decode, ...rest } = lookupOptions(options);
     const isDecoded = decode === 'schema';
     const reply = await this.#requests.read({ type: isDecoded ? 'getLatestDecoded' : 'getLatest', ...toLookup(topic, key, isDecoded), ...rest });
@@ -120,7 +122,7 @@ export class Millrace extends EventTarget {
 
   async history(topic, key, options = {}, surplus = undefined) {
     refuseSurplus(surplus);
-    return readHistory((message) => this.#requests.read(message), topic, key, options);
+    return readHistory((message) => this.#requests.read(message), topic, keyAtCall(key), options);
   }
 
   async rows(topic, options = {}, surplus = undefined) {

@@ -9,12 +9,6 @@ import { toCursor } from './history.js';
 /** @type {(of: OfPartition) => string} */
 export const keyOf = ({ topic, partition }) => `${topic}/${partition}`;
 
-/**
- * A copy of a position that JSON.stringify accepts. The offset becomes a string, which subscribe takes too.
- * @type {(position: Position) => Position}
- */
-export const savable = (position) => Object.defineProperty({ ...position }, 'toJSON', { value() { return { ...this, offset: String(this.offset) }; } });
-
 export class Positions {
   /** @type {Map<string, Position>} */
   byKey = new Map();

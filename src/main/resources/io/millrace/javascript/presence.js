@@ -26,6 +26,7 @@ function toPresenceValue(data) {
 class PresenceRow {
   #send;
   #onEnd;
+  #leaveLater;
   #failures = 0;
   /** @type {string | null} */
   #wanted = null;
@@ -43,10 +44,12 @@ class PresenceRow {
   /**
    * @param {(value: string | null) => Promise<unknown>} send
    * @param {(error: Error | null) => void} onEnd
+   * @param {(attempt: () => void, delayMs: number) => void} leaveLater a timer that outlasts the row, but not its client
    */
-  constructor(send, onEnd) {
+  constructor(send, onEnd, leaveLater) {
     this.#send = send;
     this.#onEnd = onEnd;
+    this.#leaveLater = leaveLater;
   }
 
   requireOpen() {
@@ -108,7 +111,7 @@ class PresenceRow {
     const delayMs = backoffDelayMs(REWRITE_MS, REWRITE_MAX_MS, ++this.#failures);
     // Also after a refused update, which may have taken the place of a rewrite.
     if (!this.#ended) this.#timer = setTimeout(() => this.rewrite(), delayMs);
-    else if (value === null && mayKeepRow(error)) this.#timer = setTimeout(() => this.#sync().catch(() => {}), delayMs); // A failure comes here again.
+    else if (value === null && mayKeepRow(error)) this.#leaveLater(() => this.#sync().catch(() => {}), delayMs); // A failure comes here again.
   }
 }
 
@@ -116,6 +119,15 @@ export class PresenceRows {
   #request;
   /** @type {Map<string, PresenceRow>} */
   #byInstance = new Map();
+
+  /** @type {Set<ReturnType<typeof setTimeout>>} The timers of the rows whose leave has failed. */
+  #leaves = new Set();
+
+  /** @type {(attempt: () => void, delayMs: number) => void} */
+  #leaveLater = (attempt, delayMs) => {
+    const timer = setTimeout(() => this.#leaves.delete(timer) && attempt(), delayMs);
+    this.#leaves.add(timer);
+  };
 
   /** @param {PresenceRequest} request */
   constructor(request) {
@@ -135,12 +147,13 @@ export class PresenceRows {
     check(options, { subject: TEXT, onError: { name: 'a function', fits: (value) => typeof value === 'function' } });
     const first = toPresenceValue(data);
     const instance = randomId().slice(0, 16);
+    const { subject } = options;
     const onError = options.onError ?? ((error) => console.error('millrace: a presence row has ended:', error));
     let hasEntered = false;
-    const row = new PresenceRow((value) => this.#request({ type: 'setPresence', topic, room, instance, subject: options.subject, value }), (error) => {
+    const row = new PresenceRow((value) => this.#request({ type: 'setPresence', topic, room, instance, subject, value }), (error) => {
       this.#byInstance.delete(instance);
       if (hasEntered && error && error.name !== 'CLOSED') queueMicrotask(() => onError(error));
-    });
+    }, this.#leaveLater);
     this.#byInstance.set(instance, row);
     try {
       await row.update(first);
@@ -167,5 +180,7 @@ export class PresenceRows {
   /** @param {Error} reason */
   endAll(reason) {
     this.#byInstance.forEach((row) => row.end(reason));
+    this.#leaves.forEach((timer) => clearTimeout(timer));
+    this.#leaves.clear();
   }
 }

@@ -1,5 +1,6 @@
 /** The stream of a worker of a queue: its credit, the locks of its records, and their acknowledgements. */
 import { MillraceError } from './errors.js';
+import { savable } from './json.js';
 import { WorkerReceipts } from './receipts.js';
 import { toRecord } from './records.js';
 
@@ -291,17 +292,17 @@ export class QueueStream {
   #toLock({ topic, topicId, partition, lockMs }, fields) {
     const offset = BigInt(fields.offset);
     const { deliveryCount } = fields;
-    const record = /** @type {QueueRecord} */ ({
+    const record = /** @type {QueueRecord} */ (savable({
       ...toRecord({ topic, partition, offset }, fields, this.#stream.isDecoded),
       topicId,
       deliveryCount,
       lockMs,
       accept: () => this.#answer(lock, 'accept'),
-      release: (delayMs, reason) => this.#answer(lock, 'release', delayMs, reason),
-      postpone: (delayMs) => this.#answer(lock, 'return', delayMs ?? NaN),
-      reject: (reason) => this.#answer(lock, 'reject', undefined, reason),
+      release: (/** @type {number} */ delayMs, /** @type {unknown} */ reason) => this.#answer(lock, 'release', delayMs, reason),
+      postpone: (/** @type {number} */ delayMs) => this.#answer(lock, 'return', delayMs ?? NaN),
+      reject: (/** @type {unknown} */ reason) => this.#answer(lock, 'reject', undefined, reason),
       renew: () => this.#answer(lock, 'renew'),
-    });
+    }));
     const nowMs = performance.now();
     /** @type {Lock} */
     const lock = { record, delivery: { topic, topicId, partition, first: offset, last: offset, deliveryCount }, startMs: nowMs, askedMs: nowMs, neededMs: nowMs };

@@ -1,6 +1,6 @@
 /** The hooks of millrace/react. Their types and how to use them: react.d.ts. */
 import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
-import { warnIgnored } from './arguments.js';
+import { warnIgnored, withListsCopied } from './arguments.js';
 import { roomView, stayIn, toPeople } from './rooms.js';
 import { streamView, tableView } from './views.js';
 
@@ -8,13 +8,13 @@ import { streamView, tableView } from './views.js';
 
 /**
  * Options are compared by value, so a component can write them inline.
- * @template Options
+ * @template {Record<string, any>} Options
  * @param {(client: Millrace, options: Options) => import('./views.js').View} create
  * @param {Millrace} client
  * @param {Options} options
  */
 function useView(create, client, options) {
-  const view = useMemo(() => create(client, options), [client, JSON.stringify(options)]);
+  const view = useMemo(() => create(client, withListsCopied(options)), [client, JSON.stringify(options)]);
   return useSyncExternalStore(view.subscribe, view.snapshot, view.snapshot);
 }
 

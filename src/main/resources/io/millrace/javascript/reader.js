@@ -4,10 +4,13 @@ import { toErasure } from './erasure.js';
 import { MillraceError, unsupported } from './errors.js';
 import { gapLogger } from './gaps.js';
 import { toCursor } from './history.js';
+import { savable } from './json.js';
+import { singleLoop } from './loops.js';
 import { GroupMember } from './member.js';
-import { Positions, keyOf, savable } from './positions.js';
+import { Positions, keyOf } from './positions.js';
 import { toRecord } from './records.js';
 import { backoffDelayMs } from './requests.js';
+import { positionsOfStart, tokenOfStart } from './starts.js';
 import { Table } from './table.js';
 
 /** The part of a stream's credit that is collected before it is returned. */
@@ -40,6 +43,9 @@ export class Reader {
   #isOpen = false;
   #wasOpen = false;
   #isEnded = false;
+
+  /** True once the broker has said where the reader begins. */
+  #hasBegun = false;
 
   /** The subscriptions in a row that a full node has refused. */
   #refusals = 0;
@@ -98,7 +104,7 @@ export class Reader {
   /** @param {Message[]} positions */
   async commit(positions = [...(this.#member?.kept ?? []), ...this.#positions.all]) {
     if (!this.#member?.manual) throw new TypeError('commit needs a subscription with a group and autoCommit: false');
-    return this.#member.manual.commit(committedPositions(positions));
+    return (await this.#member.manual.commit(committedPositions(positions))).map(savable);
   }
 
   get startCursor() {
@@ -106,12 +112,14 @@ export class Reader {
   }
 
   get resumeToken() {
+    if (!this.#hasBegun) return tokenOfStart(this.#options);
     return this.isOutsideGroups && this.#clusterId ? this.#positions.toToken(this.#clusterId) : null;
   }
 
   get positions() {
+    if (!this.#hasBegun) return positionsOfStart(this.#options).map(savable);
     // A batch that is stored during a reconnection needs its positions, too.
-    return (this.#member?.manual && !this.#positions.byKey.size ? this.#member.kept : this.#positions.all).map(savable);
+    return (this.#member?.manual && !this.#positions.byKey.size ? this.#member.kept : this.#positions.all).map((each) => savable({ ...each }));
   }
 
   get isOutsideGroups() {
@@ -163,7 +171,7 @@ export class Reader {
   permissionsChanged() {
     if (!this.#wasOpen) return;
     if (this.#table) return void this.#restartTable('permissions');
-    this.#permissionGaps = this.positions.map(({ topic, partition, offset }) => ({ topic, partition, fromOffset: 0n, toOffset: offset, cause: 'permissions' }));
+    this.#permissionGaps = this.positions.map(({ topic, partition, offset }) => savable({ topic, partition, fromOffset: 0n, toOffset: offset, cause: 'permissions' }));
     this.#wake();
   }
 
@@ -181,7 +189,7 @@ export class Reader {
         break;
       case 'assigned':
         this.#member?.onAssigned(message);
-        this.#settleReady();
+        this.#begin();
         break;
       case 'partitionAncestors':
         this.#member?.onAncestors(message);
@@ -225,7 +233,12 @@ export class Reader {
       this.#positions.move(position, position.nextOffset);
       if (gap) this.receive(gap);
     }
-    if (this.isOutsideGroups) this.#settleReady();
+    if (this.isOutsideGroups) this.#begin();
+  }
+
+  #begin() {
+    this.#hasBegun = true;
+    this.#settleReady();
   }
 
   /** @param {string} cause */
@@ -300,7 +313,14 @@ export class Reader {
     this.#wake();
   }
 
-  async *[Symbol.asyncIterator]() {
+  /** Vue puts no proxy, which lacks the private fields, around an object with a tag. */
+  get [Symbol.toStringTag]() {
+    return 'Reader';
+  }
+
+  [Symbol.asyncIterator] = singleLoop(this.#loop(), this.close, () => this.#isEnded);
+
+  async *#loop() {
     try {
       for (;;) {
         while (!this.#queue.length && !this.#permissionGaps.length) await new Promise((wake) => (this.#wake = wake));
@@ -327,7 +347,7 @@ export class Reader {
     if (gap.isDropped) return;
     if (gap.cause === 'deleted') this.#positions.byKey.delete(keyOf(gap));
     else this.#positions.move(gap, gap.toOffset);
-    this.#onGap(/** @type {Gap} */ ({ ...gap, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) }));
+    this.#onGap(/** @type {Gap} */ (savable({ ...gap, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) })));
   }
 
   /** @param {Message} message */
@@ -347,7 +367,7 @@ export class Reader {
       if (fields.erased) this.#options.onErased?.(toErasure(position, fields));
       // A marker with a key is also that key's tombstone.
       if (!message.isDropped && !(fields.erased && record.key === null)) yield record;
-      this.#member?.onProcessed(key);
+      if (!this.#isEnded) this.#member?.onProcessed(key);
     }
     if (!message.isDropped && !this.#positions.isBehind(key, BigInt(message.nextOffset))) this.#positions.move(message, message.nextOffset, key);
     this.#current = null;

@@ -1,5 +1,6 @@
 /** The conversion of records between the form that applications use and that of the stream protocol in JSON. */
 import { CONDITIONS, INT, OBJECT, TEXT, WHOLE, check, listOf, refuseIgnored, requireKind, toJson } from './arguments.js';
+import { isUint8Array, savable, toBase64 } from './json.js';
 
 /** @typedef {Record<string, any>} Fields */
 
@@ -78,7 +79,7 @@ function read(fields, name) {
  * @type {(target: Fields, name: string, value: unknown) => Fields}
  */
 function write(target, name, value) {
-  if (value instanceof Uint8Array) return Object.assign(target, { [`${name}Base64`]: btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join('')) });
+  if (isUint8Array(value)) return Object.assign(target, { [`${name}Base64`]: toBase64(value) });
   if (value != null && typeof value !== 'string') throw new TypeError(`a record's ${name} must be a string, a Uint8Array or null; ${name}Json takes other values`);
   if (value != null && !TEXT.fits(value)) throw new TypeError(`a record's ${name} has half of a character (a lone surrogate), as when an emoji is cut`);
   target[name] = value ?? null;
@@ -188,10 +189,16 @@ export function toTopicRecords(topic, records, isEncoded) {
 export function toLookup(topic, key, isDecoded) {
   if (topic == null || key == null) throw new TypeError('latest needs a topic and a key');
   requireKind('topic', topic, TEXT);
-  const isBytes = typeof key === 'string' || key instanceof Uint8Array;
+  const isBytes = typeof key === 'string' || isUint8Array(key);
   if (!isBytes && !isDecoded) throw new TypeError("the key must be a string or a Uint8Array, unless decode is 'schema'");
   return write({ topic }, 'key', isBytes ? key : exactJson('key', key));
 }
+
+/**
+ * The key of a lookup as its results have it. Bytes are copied; the slice of a Buffer would share them.
+ * @type {(key: unknown) => unknown}
+ */
+export const keyAtCall = (key) => (isUint8Array(key) ? Uint8Array.prototype.slice.call(key) : key);
 
 /** @type {(prefix: unknown) => Fields} */
 export const toPrefix = (prefix) => write({}, 'prefix', prefix);
@@ -205,10 +212,10 @@ export function toRecord(position, fields, isDecoded) {
   const { topic, partition, offset } = position;
   /** @type {Fields} */
   const record = { topic, partition, offset, timestampMs: BigInt(fields.timestampMs), key: read(fields, 'key'), value: read(fields, 'value'), headers };
-  if (!isDecoded) return record;
+  if (!isDecoded) return savable(record);
   for (const name of DECODED_MEMBERS) {
     const member = name === 'valueJson' && fields.valueJson === undefined ? parsed(fields.value) : fields[name];
     if (member !== undefined) record[name] = member;
   }
-  return record;
+  return savable(record);
 }

@@ -59,10 +59,20 @@ export function stayIn(client, options, onStatus) {
 }
 
 /**
+ * A copy of a row's data, whose parts the page may change in place. Data that is not JSON stays, for the client to refuse.
+ * @type {(data: unknown) => unknown}
+ */
+function dataAtCall(data) {
+  const text = toJson(data);
+  return text === undefined ? data : JSON.parse(text);
+}
+
+/**
  * Keeps a row until stop is called, and enters again after a failure.
  * @type {(client: Millrace, options: Options) => KeptRow}
  */
-function keepRow(client, { topic, room, subject, data }) {
+function keepRow(client, { topic, room, subject, data: given }) {
+  let data = dataAtCall(given);
   /** @type {import('./millrace.js').Presence | null} */
   let presence = null;
   let [isEntering, isPaused, isStopped] = [false, false, false];
@@ -113,7 +123,7 @@ function keepRow(client, { topic, room, subject, data }) {
     },
     update(next) {
       if (isStopped || toJson(next) === toJson(data)) return;
-      data = next;
+      data = dataAtCall(next);
       if (!isPaused) syncAndPause();
     },
     stop() {

@@ -11,13 +11,14 @@ import { parseExactly, toPrefix, toRecord } from './records.js';
 export async function readRows(request, topic, options) {
   requireKind('topic', topic, TEXT);
   const asked = rowOptions(options);
+  const isParsed = asked.decode || options.decode === 'json';
   const message = { type: 'listRows', topic, ...toPrefix(options.prefix), ...asked };
   let reply = await request(message);
   while (reply.more && !reply.rows?.length && !reply.decoded?.length) reply = await request({ ...message, cursor: reply.next });
   /** @type {Reply[]} */
   const found = (asked.decode ? reply.decoded?.map(parseExactly) : reply.rows) ?? [];
   return {
-    rows: found.map((fields) => toRecord({ topic, partition: fields.partition, offset: BigInt(fields.offset) }, fields, asked.decode || options.decode === 'json')),
+    rows: found.map((fields) => toRecord({ topic, partition: fields.partition, offset: BigInt(fields.offset) }, fields, isParsed)),
     next: reply.next,
     more: reply.more,
   };

@@ -1,5 +1,6 @@
 /** The two forms of a worker of a queue: a loop that answers for each record, and a handler. */
 import { MillraceError } from './errors.js';
+import { singleLoop } from './loops.js';
 import { backoffDelayMs } from './requests.js';
 
 /** The records of a queue, for one loop. */
@@ -45,7 +46,14 @@ export class QueueWorker {
     this.#queue.returnSurplus();
   }
 
-  async *[Symbol.asyncIterator]() {
+  /** Vue puts no proxy, which lacks the private fields, around an object with a tag. */
+  get [Symbol.toStringTag]() {
+    return 'QueueWorker';
+  }
+
+  [Symbol.asyncIterator] = singleLoop(this.#loop(), this.close, () => this.#queue.isEnded);
+
+  async *#loop() {
     const queue = this.#queue;
     try {
       while (!queue.isEnded) {

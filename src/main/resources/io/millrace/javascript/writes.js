@@ -4,6 +4,7 @@
  */
 import { OBJECT, requireKind, sendOptions, transactionEncodings } from './arguments.js';
 import { MillraceError, requireGlobals } from './errors.js';
+import { savable } from './json.js';
 import { ForwardedPartitions } from './placement.js';
 import { toTopicRecords } from './records.js';
 import { Sender } from './sender.js';
@@ -86,11 +87,11 @@ export class Writes {
     this.#note(sent, [given]);
     const reply = await sent;
     if (reply.type === 'conditionFailed') {
-      throw Object.assign(new MillraceError('APPEND_CONDITION_FAILED', reply.message), { partition: reply.partition, actualOffset: BigInt(reply.actualOffset) });
+      throw savable(Object.assign(new MillraceError('APPEND_CONDITION_FAILED', reply.message), { partition: reply.partition, actualOffset: BigInt(reply.actualOffset) }));
     }
     const written = [];
     for (const { partition, baseOffset, count, indexes } of reply.results) {
-      for (let i = 0; i < count; i++) written[indexes.length ? indexes[i] : i] = { partition, offset: BigInt(baseOffset) + BigInt(i) };
+      for (let i = 0; i < count; i++) written[indexes.length ? indexes[i] : i] = savable({ partition, offset: BigInt(baseOffset) + BigInt(i) });
     }
     if (messageId !== undefined) for (const position of written) Object.assign(position, { duplicate: reply.duplicate });
     return written;

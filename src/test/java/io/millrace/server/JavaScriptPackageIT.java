@@ -88,6 +88,12 @@ class JavaScriptPackageIT {
   }
 
   @Test
+  void shouldStopReadersAndReportWhereToContinue() throws Exception {
+    Tools.requireNode();
+    run("node", SCRIPTS.resolve("readers.mjs").toString());
+  }
+
+  @Test
   void shouldRenewTicketsAndRetrySends() throws Exception {
     Tools.requireNode();
     run("node", SCRIPTS.resolve("pages.mjs").toString());

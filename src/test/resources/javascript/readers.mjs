@@ -1,0 +1,191 @@
+// The arguments, results and ends of readers and lookups: node readers.mjs. Run by JavaScriptPackageIT.
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import { setImmediate as turn } from 'node:timers/promises';
+import { runInNewContext } from 'node:vm';
+import { stayIn } from '../../../main/resources/io/millrace/javascript/rooms.js';
+import { pass, should, states } from './scripted.mjs';
+
+const stream = { streamId: 1, topic: 't', topicId: 'AAAA', partition: 0 };
+const at = (type, nextOffset) => ({ type, streamId: 1, memberEpoch: 1, positions: [{ ...stream, nextOffset, leaderEpoch: 0 }] });
+const fieldsOf = (offset) => ({ offset: `${offset}`, timestampMs: '1', value: 'v', deliveryCount: 1 });
+const records = (...offsets) => ({ type: 'records', ...stream, records: offsets.map(fieldsOf), nextOffset: offsets.at(-1) + 1, creditRecords: offsets.length, creditBytes: 1 });
+const viaJson = (result) => JSON.parse(JSON.stringify(result));
+const startOf = ({ start, offsets, timestampMs, lastRecords, resumeToken }) => ({ start, offsets, timestampMs, lastRecords, resumeToken });
+
+await should('subscribe to the lists of the call on every connection', async ({ client, last, welcome, reconnect }) => {
+  const [topics, partitions] = [['t'], [0]];
+  client.subscribe({ topics, partitions });
+  client.work({ group: 'g', topics });
+  for (const connect of [welcome, reconnect]) {
+    [topics[0], partitions[0]] = [`${topics[0]}+`, partitions[0] + 1];
+    await connect();
+    assert.deepEqual([last('subscribe').topics, last('subscribe').partitions, last('subscribeQueue').topics], [['t'], [0], ['t']]);
+  }
+});
+
+await should('give lookups the key and the options of the call', async ({ client, welcome, answer }) => {
+  const [key, options] = [Buffer.from([255]), { decode: 'json' }];
+  const calls = [client.latest('t', key, options), client.history('t', key, options), client.rows('t', options)];
+  [key[0], options.decode] = [0, 'none'];
+  welcome();
+  const found = { partition: 0, ...fieldsOf(0), value: '7' };
+  await answer('getLatest', found);
+  await answer('getHistory', { records: [found] });
+  await answer('listRows', { rows: [{ ...found, keyBase64: '/w==' }] });
+  const [latest, history, { rows }] = await Promise.all(calls);
+  assert.deepEqual([latest, history.records[0], rows[0]].map((record) => [record.key[0], record.valueJson]), Array(3).fill([255, 7]));
+});
+
+await should('take the bytes of another realm', async ({ client, last, welcome }) => {
+  welcome();
+  states(client.latest('t', runInNewContext('new Uint8Array([255])')));
+  assert.equal(last('getLatest').keyBase64, '/w==');
+});
+
+await should('keep the subject of a presence row, and end the repetition of its leave with the client', async ({ client, last, welcome, answer }) => {
+  const options = { subject: 'ann' };
+  const entered = client.enter('t', 'lobby', {}, options);
+  options.subject = 'bob';
+  welcome();
+  await answer('setPresence', {});
+  assert.equal(last('setPresence').subject, 'ann');
+  const left = states((await entered).leave());
+  await pass(1_000);
+  assert.deepEqual(left, ['REQUEST_TIMED_OUT']);
+}, { timeoutMs: 1_000 });
+
+await should('write the data of a room that was changed in place', async ({ client, last, welcome, answer }) => {
+  welcome();
+  const cursor = { x: 1 };
+  const stay = stayIn(client, { topic: 't', room: 'lobby', data: { cursor } }, () => {});
+  await answer('setPresence', {});
+  cursor.x = 2;
+  stay.update({ cursor });
+  await answer('setPresence', {});
+  assert.equal(last('setPresence').value, '{"cursor":{"x":2}}');
+  await pass(250);
+});
+
+const offsets = [{ topic: 't', partition: 0, offset: '5' }];
+for (const given of [{}, { resumeToken: 'saved' }, { offsets }, { start: 'offsets', offsets }, { start: 'earliest' }, { timestampMs: '7' }, { lastRecords: 3 },
+  { start: 'table' }, { start: 'table', offsets }, { start: 'table', resumeToken: 'saved' }]) {
+  await should(`pass on the start ${JSON.stringify(given)} before it has begun`, async ({ client, sent, welcome }) => {
+    welcome();
+    let reader = client.subscribe({ topics: ['t'], ...given });
+    for (let edit = 0; edit < 2; edit++) {
+      reader.close();
+      reader = client.subscribe({ topics: ['t'], start: given.start === 'table' ? 'table' : undefined, resumeToken: reader.resumeToken });
+    }
+    const starts = sent.filter(({ type }) => type.startsWith('subscribe')).map(startOf);
+    assert.deepEqual(starts, Array(3).fill(starts[0]));
+  });
+}
+
+await should('report the positions of its start, and then those of the broker', async ({ client, welcome, tell }) => {
+  const readers = [{ offsets }, { offsets, group: 'g' }, { start: 'earliest', partitions: [0] }, {}].map((start) => client.subscribe({ topics: ['t'], ...start }));
+  assert.deepEqual(viaJson(readers.map((reader) => reader.positions)), [offsets, offsets, [{ ...offsets[0], offset: '0' }], []]);
+  assert.throws(() => client.subscribe({ topics: ['t'], resumeToken: readers[0].resumeToken.slice(0, -3) }), TypeError);
+  welcome();
+  tell(at('subscribed', 9));
+  assert.equal(readers[0].positions[0].offset, 9n);
+  assert.match(readers[0].resumeToken, /^AQ/);
+});
+
+const SOURCES = {
+  reader: (client) => client.subscribe({ topics: ['t'] }),
+  member: (client) => client.subscribe({ topics: ['t'], group: 'g' }),
+  worker: (client) => client.work({ topics: ['t'], group: 'g' }),
+};
+const STOPS = {
+  'return before next': (source) => [source[Symbol.asyncIterator]().return()],
+  'return beside next': (source, loop = source[Symbol.asyncIterator]()) => [loop.next(), loop.return()],
+  'throw beside next': (source, loop = source[Symbol.asyncIterator]()) => [loop.next(), assert.rejects(loop.throw(new RangeError()), RangeError)],
+  'a cancelled ReadableStream': async (source, body = ReadableStream.from(source).getReader()) => [body.read(), await turn(), body.cancel()],
+  'a destroyed Readable': async (source, body = Readable.from(source).resume()) => [await turn(), body.destroy(), body.once('error', () => {})],
+};
+for (const [kind, open] of Object.entries(SOURCES)) {
+  for (const [way, stop] of Object.entries(STOPS)) {
+    await should(`end a ${kind} at ${way}`, async ({ client, sent, welcome }) => {
+      welcome();
+      const ended = states(Promise.all(await stop(open(client))));
+      await turn();
+      assert.deepEqual([sent.at(-1).type, ended], [kind === 'worker' ? 'leaveQueue' : 'unsubscribe', ['done']]);
+    });
+  }
+
+  await should(`refuse a second loop over a ${kind}, and end all that come after its close`, async ({ client }) => {
+    const source = open(client);
+    const loop = async () => {
+      for await (const record of source) assert.fail(record);
+    };
+    const both = states(loop(), loop());
+    await turn();
+    assert.deepEqual(both, ['waiting', 'TypeError']);
+    source.close();
+    const later = states(loop(), loop());
+    await turn();
+    assert.deepEqual([both[0], ...later], Array(3).fill('done'));
+  });
+
+  await should(`not pass a ${kind} off as a plain object, which Vue would wrap`, ({ client }) => assert.notEqual(String(open(client)), '[object Object]'));
+}
+
+for (const isReconnected of [false, true]) {
+  await should(`commit nothing of a record whose loop has thrown, ${isReconnected ? 'after' : 'without'} a lost connection`, async ({ client, sent, last, welcome, tell, reconnect }) => {
+    const reader = client.subscribe({ topics: ['t'], group: 'g' });
+    welcome();
+    for (const message of [at('assigned', 0), records(0, 1)]) tell(message);
+    await assert.rejects(async () => {
+      for await (const { offset } of reader) {
+        if (offset === 0n) continue;
+        if (isReconnected) {
+          await reconnect();
+          assert.equal(last('subscribe').offsets[0].offset, '1', 'a group without an offset begins there');
+          tell(at('assigned', 1));
+        }
+        throw new RangeError();
+      }
+    }, RangeError);
+    assert.deepEqual(sent.filter(({ type }) => type === 'commit' || type === 'credit').map((commit) => commit.offsets[0].offset), ['1']);
+  });
+}
+
+await should('join again before the records that the application has not committed', async ({ client, last, welcome, tell, reconnect }) => {
+  const loop = client.subscribe({ topics: ['t'], group: 'g', autoCommit: false })[Symbol.asyncIterator]();
+  welcome();
+  for (const message of [at('assigned', 3), records(3, 4)]) tell(message);
+  await Promise.all([loop.next(), loop.next()]);
+  await reconnect();
+  assert.equal(last('subscribe').offsets[0].offset, '3');
+  for (const message of [at('assigned', 3), records(3, 4, 5)]) tell(message);
+  assert.equal((await loop.next()).value.offset, 5n);
+});
+
+await should('give results that JSON.stringify accepts, and that can be sent on', async ({ client, last, welcome, tell, answer }) => {
+  const told = [];
+  const reader = client.subscribe({ topics: ['t'], group: 'g', autoCommit: false, onGap: (gap) => told.push(gap), onErased: (erasure) => told.push(erasure) });
+  const worker = client.work({ topics: ['t'], group: 'q' });
+  const gap = { type: 'gap', ...stream, fromOffset: '0', toOffset: '1', cause: 'retention' };
+  const bytes = { keyBase64: '/w==', headers: [{ name: 'h', valueBase64: '/g==' }] };
+  welcome();
+  for (const message of [at('assigned', 0), gap, { ...records(1), records: [{ ...fieldsOf(1), ...bytes, erased: { offset: '0' } }] }]) tell(message);
+  tell({ ...records(1), type: 'queueRecords', streamId: 2, lockMs: 30_000 });
+  const [{ value: record }, { value: job }] = await Promise.all([reader, worker].map((source) => source[Symbol.asyncIterator]().next()));
+  assert.deepEqual(viaJson(record), { topic: 't', partition: 0, offset: '1', timestampMs: '1', value: 'v', ...bytes });
+  assert.deepEqual(viaJson([job, ...told]).map((each) => each.offset ?? each.toOffset), ['1', '1', '0']);
+
+  const calls = {
+    commit: [reader.commit(), { offsets: [] }],
+    produceWithId: [client.send('a', [viaJson(record)], { messageId: 'm' }), { results: [{ partition: 0, baseOffset: '2', count: 1, indexes: [] }] }],
+    produceIf: [client.send('b', [record], { ifKeyOffset: -1 }).catch((error) => error), { type: 'conditionFailed', actualOffset: '2' }],
+    getHistory: [client.history('t', 'k'), { records: [fieldsOf(2)], gaps: [gap] }],
+    erase: [client.erase('t', { key: 'k' }), { markers: [{ partition: 0, offset: '2' }] }],
+    describeErasure: [client.describeErasure('t', 'id'), { copies: [{ untilMs: '2' }] }],
+  };
+  for (const [type, [call, reply]] of Object.entries(calls)) {
+    await answer(type, reply);
+    assert.match(JSON.stringify(await call), /"(offset|actualOffset|untilMs)":"2"/);
+  }
+  assert.deepEqual(last('produceWithId').records, last('produceIf').records);
+});
