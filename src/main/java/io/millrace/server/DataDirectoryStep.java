@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.log.Disk;
+import io.millrace.log.PrivateDirectory;
 import io.millrace.log.WatchedDisk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
@@ -77,6 +78,7 @@ final class DataDirectoryStep implements StartStep {
   public void start() throws IOException {
     syncThreads.allowCoreThreadTimeOut(true);
     directory = DataDirectory.open(volume, place.path(), new LocalMachine(), syncThreads);
+    PrivateDirectory.closeToOthers(place.path());
     SpareSpace spare = directory.spareSpace();
     directory.trash().configure(trashLimits, TimeSource.SYSTEM);
     NodeDisk reclaiming =

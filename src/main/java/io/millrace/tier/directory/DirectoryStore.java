@@ -2,6 +2,7 @@ package io.millrace.tier.directory;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
+import io.millrace.log.PrivateDirectory;
 import io.millrace.tier.ExactInput;
 import io.millrace.tier.MissingObjectException;
 import io.millrace.tier.ObjectStore;
@@ -81,6 +82,7 @@ public final class DirectoryStore implements ObjectStore {
     Path unfinished = root.resolve(UNFINISHED);
     if (!disk.exists(unfinished)) {
       disk.createDirectories(unfinished);
+      PrivateDirectory.closeToOthers(root);
       disk.syncDirectory(root);
       disk.syncDirectory(parent);
     }
