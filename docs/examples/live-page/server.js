@@ -25,7 +25,6 @@ async function ticketFor(customer) {
       topics: ['orders'],
       operations: ['read', 'write'],
       keyPrefixes: [`${customer}/`],
-      writeKeyPrefixes: [`${customer}/`],
       seconds: 600,
     }),
   });

@@ -35,7 +35,10 @@ public final class TopicPermissions {
             Objects.requireNonNull(topic, "topic"), names, null, null, null, null));
   }
 
-  /** Restricts reads to the keys that begin with one of these. */
+  /**
+   * Restricts reads to the keys that begin with one of these. Writes are restricted to them too,
+   * except with {@link #writeKeyPrefixes} or {@link #writeAllKeys}.
+   */
   public TopicPermissions keyPrefixes(List<String> prefixes) {
     return with(
         List.copyOf(prefixes), entry.getWhere(), entry.getSelect(), entry.getWriteKeyPrefixes());
@@ -56,6 +59,20 @@ public final class TopicPermissions {
   /** Restricts writes and deletions to the keys that begin with one of these. */
   public TopicPermissions writeKeyPrefixes(List<String> prefixes) {
     return with(entry.getKeyPrefixes(), entry.getWhere(), entry.getSelect(), List.copyOf(prefixes));
+  }
+
+  /** Allows writing and deleting every key, also those of records that the holder cannot read. */
+  public TopicPermissions writeAllKeys() {
+    List<String> operations =
+        Stream.concat(entry.getOperations().stream(), Stream.of("write-all-keys")).toList();
+    return new TopicPermissions(
+        new TicketPermission(
+            entry.getTopic(),
+            operations,
+            entry.getKeyPrefixes(),
+            entry.getWhere(),
+            entry.getSelect(),
+            entry.getWriteKeyPrefixes()));
   }
 
   private TopicPermissions with(

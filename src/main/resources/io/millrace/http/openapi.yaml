@@ -1320,7 +1320,7 @@ paths:
                     type: object
                     required: [operations]
                     properties:
-                      operations: {type: array, items: {type: string, enum: [read, write, describe, describe-configs, all]}}
+                      operations: {type: array, items: {type: string, enum: [read, write, write-all-keys, describe, describe-configs, all]}}
                       keyPrefixes: {type: array, items: {type: string}}
                       where: {type: string}
                       select: {type: string}
@@ -1329,11 +1329,11 @@ paths:
                   type: array
                   items: {type: string}
                   description: Topic names, or prefixes that end in *.
-                operations: {type: array, items: {type: string, enum: [read, write, describe, describe-configs, all]}}
+                operations: {type: array, items: {type: string, enum: [read, write, write-all-keys, describe, describe-configs, all]}}
                 keyPrefixes: {type: array, items: {type: string}, description: The page can read only keys with one of these prefixes.}
                 where: {type: string, description: The page reads only records that meet this condition.}
                 select: {type: string, description: The page reads only these fields.}
-                writeKeyPrefixes: {type: array, items: {type: string}, description: The page can write only keys with one of these prefixes.}
+                writeKeyPrefixes: {type: array, items: {type: string}, description: The page can write only keys with one of these prefixes. Defaults to keyPrefixes.}
                 seconds: {type: integer, minimum: 1, description: The ticket's lifetime. Defaults to the maximum.}
                 label: {type: string, description: Up to 100 characters for the log.}
             example: {topics: [orders], operations: [read], keyPrefixes: [ann/], seconds: 300}

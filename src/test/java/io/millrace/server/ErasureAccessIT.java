@@ -51,7 +51,7 @@ final class ErasureAccessIT {
 
   private static Http withTicket(String limit, Object value) throws IOException {
     JsonObject terms =
-        JsonObject.of("topics", List.of("rooms"), "operations", List.of("read", "write"));
+        JsonObject.of("topics", List.of("rooms"), "operations", List.of("read", "write-all-keys"));
     String ticket = admin.post("/v1/tickets", terms.put(limit, value)).getString("ticket");
     return broker.http().as("Bearer " + ticket);
   }

@@ -211,7 +211,13 @@ class FiltersIT {
   }
 
   private static String ticket(String condition) {
-    return JsonObject.of("topics", List.of("*"), "operations", List.of("all"), "where", condition)
+    return JsonObject.of(
+            "topics",
+            List.of("*"),
+            "operations",
+            List.of("all", "write-all-keys"),
+            "where",
+            condition)
         .encode();
   }
 

@@ -302,7 +302,13 @@ final class TicketLimitsIT {
     assertThat(send(ticket, "POST", "/v1/transactions", transaction))
         .contains("with a ticket; send the transaction without an id");
     String limitsReading = ticket(JsonObject.of("keyPrefixes", List.of("bob/")));
-    assertThat(send(limitsReading, "POST", records, own)).startsWith("200");
+    assertThat(send(limitsReading, "POST", records, own)).startsWith("403");
+    assertThat(send(limitsReading, "POST", records, JsonObject.of("key", "bob/1", "value", "x")))
+        .startsWith("200");
+    String writesAll =
+        ticket(
+            JsonObject.of("keyPrefixes", List.of("bob/"), "operations", List.of("write-all-keys")));
+    assertThat(send(writesAll, "POST", records, own)).startsWith("200");
   }
 
   private static JsonObject transaction(JsonArray records) {
@@ -331,7 +337,11 @@ final class TicketLimitsIT {
             "select",
             "n");
     for (Map.Entry<String, Object> limit : limits.entrySet()) {
-      String ticket = ticket(all.copy().put(limit.getKey(), limit.getValue()));
+      JsonObject limited = all.copy().put(limit.getKey(), limit.getValue());
+      if (limited.containsKey("where")) {
+        limited.put("operations", List.of("all", "write-all-keys"));
+      }
+      String ticket = ticket(limited);
       assertThat(send(ticket, "POST", versions, schema)).startsWith("403");
       assertThat(send(ticket, "DELETE", topic, "")).startsWith("403").contains("with this ticket");
     }

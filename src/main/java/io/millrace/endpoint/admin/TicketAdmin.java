@@ -43,6 +43,9 @@ public final class TicketAdmin {
           Operation.DESCRIBE_CONFIGS,
           Operation.ALL);
 
+  /** The operation write, without the limit to the keys that the holder reads. */
+  private static final String WRITE_ALL_KEYS = "write-all-keys";
+
   private final ClientLogins logins;
   private final ClientAccess access;
 
@@ -73,7 +76,10 @@ public final class TicketAdmin {
     return ticket;
   }
 
-  /** The scope that treats these topics alike. */
+  /**
+   * The scope that treats these topics alike. Its holder writes only the keys that it may read,
+   * unless the request says otherwise.
+   */
   public static Scope scope(
       List<String> topics,
       List<String> operations,
@@ -81,13 +87,45 @@ public final class TicketAdmin {
       @Nullable String where,
       @Nullable String select,
       @Nullable List<String> writeKeyPrefixes) {
+    Scope asked =
+        new Scope(
+            topics.stream().map(TicketAdmin::topic).collect(Collectors.toSet()),
+            operations.stream().map(TicketAdmin::operation).collect(Collectors.toSet()),
+            prefixes(keyPrefixes, "keyPrefixes"),
+            where == null ? "" : condition(where),
+            select == null ? "" : selection(select),
+            prefixes(writeKeyPrefixes, "writeKeyPrefixes"));
+    boolean writesAllKeys = operations.contains(WRITE_ALL_KEYS);
+    if (writesAllKeys && writeKeyPrefixes != null) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "the operation %s contradicts writeKeyPrefixes; use the operation write"
+              .formatted(WRITE_ALL_KEYS));
+    }
+    return writesAllKeys
+            || writeKeyPrefixes != null
+            || !asked.operations().contains(Operation.WRITE)
+        ? asked
+        : writingReadKeys(asked);
+  }
+
+  /**
+   * A condition on values cannot limit writes, since it says nothing of the rows that they replace.
+   */
+  private static Scope writingReadKeys(Scope asked) {
+    if (asked.keyPrefixes().isEmpty() && !asked.where().isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "this ticket could overwrite the records that its where hides; add keyPrefixes or writeKeyPrefixes, or allow that with the operation "
+              + WRITE_ALL_KEYS);
+    }
     return new Scope(
-        topics.stream().map(TicketAdmin::topic).collect(Collectors.toSet()),
-        operations.stream().map(TicketAdmin::operation).collect(Collectors.toSet()),
-        prefixes(keyPrefixes, "keyPrefixes"),
-        where == null ? "" : condition(where),
-        select == null ? "" : selection(select),
-        prefixes(writeKeyPrefixes, "writeKeyPrefixes"));
+        asked.topics(),
+        asked.operations(),
+        asked.keyPrefixes(),
+        asked.where(),
+        asked.select(),
+        asked.keyPrefixes());
   }
 
   /** The holder, who needs a subject to have a rate limit. */
@@ -157,6 +195,9 @@ public final class TicketAdmin {
   }
 
   private static Operation operation(String name) {
+    if (name.equals(WRITE_ALL_KEYS)) {
+      return Operation.WRITE;
+    }
     return OPERATIONS.stream()
         .filter(each -> spelled(each).equals(name))
         .findFirst()
@@ -164,13 +205,14 @@ public final class TicketAdmin {
             () ->
                 new StreamException(
                     ErrorCode.INVALID_REQUEST,
-                    "an operation is '%s', expected one of %s"
+                    "an operation is '%s', expected one of %s, %s"
                         .formatted(
                             name,
                             Arrays.stream(Operation.values())
                                 .filter(OPERATIONS::contains)
                                 .map(TicketAdmin::spelled)
-                                .collect(Collectors.joining(", ")))));
+                                .collect(Collectors.joining(", ")),
+                            WRITE_ALL_KEYS)));
   }
 
   private static String spelled(Operation operation) {
