@@ -280,7 +280,7 @@
 #security.admin.password.file: ""
 
 # always: the admin password file is applied at every startup. changed: only after an edit, or if admin is missing. [choice, one of always, changed]
-#security.admin.password.apply: always
+#security.admin.password.apply: changed
 
 # Users with all permissions, in addition to the admins: User:alice;Group:ops. [string, any text]
 #super.users: ""

@@ -53,9 +53,7 @@ class AdminPasswordIT {
             "security.mode",
             "enforce",
             "security.admin.password.file",
-            file.toString(),
-            "security.admin.password.apply",
-            "changed");
+            file.toString());
     SettingValues settings = BrokerSettings.of(SettingPairs.over(usual, more));
     return Server.open(settings, Map.of(), ListedUsers.of(Map.of(), settings, new ArrayList<>()));
   }

@@ -20,7 +20,7 @@ public final class SecuritySettings {
               "File with the admin password, applied at startup; if empty, a random password is"
                   + " generated once.");
   public static final Setting<PasswordApply> SECURITY_ADMIN_PASSWORD_APPLY =
-      Setting.choice("security.admin.password.apply", PasswordApply.ALWAYS)
+      Setting.choice("security.admin.password.apply", PasswordApply.CHANGED)
           .doc(
               "always: the admin password file is applied at every startup. changed: only after"
                   + " an edit, or if admin is missing.");
