@@ -29,7 +29,7 @@ NODES_ALONE=yes
 # start_brokers SETTING...: starts both without data, and with these settings.
 start_brokers() {
   SETTINGS=(offsets.topic.num.partitions=1 transaction.state.log.num.partitions=1 share.coordinator.state.topic.num.partitions=1
-    group.initial.rebalance.delay.ms=0 log.retention.check.interval.ms=86400000 super.users=User:ANONYMOUS "$@")
+    group.initial.rebalance.delay.ms=0 log.retention.check.interval.ms=86400000 security.mode=report super.users=User:ANONYMOUS "$@")
   rm -rf "$NODES_DIR/kafka" "$(node_data 1)"
   cat >"$NODES_DIR/kafka.properties" <<END
 $(node_settings)
@@ -58,6 +58,7 @@ END
   disown
   trap 'kill -KILL "$kafka" || :; end_run' EXIT
   start_nodes 1 1
+  scripts/millrace user delete admin -b "127.0.0.1:$(node_port 1 tcp)" >/dev/null # Kafka has no such user.
   await_that 120 "Kafka $KAFKA listens" kafka_listens
 }
 

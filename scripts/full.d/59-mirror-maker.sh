@@ -21,6 +21,7 @@ kafka_settings=$'authorizer.class.name=org.apache.kafka.metadata.authorizer.Stan
 start_kafka
 kafka=$bootstrap
 others+=("${pids[1]}")
+node_settings() { printf '%s\n' security.mode=report super.users=User:ANONYMOUS; }
 start_millrace
 
 # A pair of offsets is stored for each record, so that those of groups can be checked exactly.

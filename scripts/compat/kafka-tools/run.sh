@@ -5,7 +5,7 @@ set -euo pipefail
 CLIENT=kafka-tools
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 kafka_tools
-compat_start
+compat_start --set security.mode=report --set super.users=User:ANONYMOUS
 
 tag=$$-$RANDOM
 groups() { tool $T.consumer.group.ConsumerGroupCommand --bootstrap-server "$bootstrap" "$@"; }

@@ -11,6 +11,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
+import io.millrace.testing.TestAccess;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,13 +38,12 @@ class AccessCommandsIT {
 
   @BeforeEach
   void start() {
-    start(false);
+    broker = new CommandBroker(data);
   }
 
-  private void start(boolean allowsWithoutAcl) {
-    broker =
-        new CommandBroker(
-            data, "allow.everyone.if.no.acl.found", Boolean.toString(allowsWithoutAcl));
+  private void restartForAcls(String... settings) {
+    broker.close();
+    broker = new CommandBroker(data, TestAccess.reporting(settings));
   }
 
   @AfterEach
@@ -121,8 +121,30 @@ class AccessCommandsIT {
   }
 
   @Test
+  void shouldRefuseAnAclOnADefaultNodeAndKeepStoredOnes() throws Exception {
+    // given
+    Path file =
+        Files.writeString(
+            data.resolve("acls.yaml"),
+            "topics: {never: }\nacls: [{principal: 'User:a', topic: t, operations: read}]");
+
+    // when, then
+    assertThat(run("acl", "add", "*", "read", "events", "--deny"))
+        .contains("security.mode=report", "(1)");
+    assertThat(run("apply", file.toString())).contains("security.mode=report", "(1)");
+    assertThat(run("topic", "list")).doesNotContain("never");
+
+    restartForAcls();
+    assertThat(run("apply", file.toString())).contains("made 2 changes");
+    broker.close();
+    start();
+    assertThat(run("apply", file.toString())).contains("no changes");
+  }
+
+  @Test
   void shouldSayWhichAclDecides() {
     // given
+    restartForAcls();
     assertThat(run("acl", "add", "ann", "read", "flights.*")).isEqualTo("added");
     run("acl", "add", "*", "read", "flights.secret", "--deny");
     run("acl", "add", "ann", "read", "group:delays");
@@ -151,8 +173,7 @@ class AccessCommandsIT {
   @Test
   void shouldSayThatTheFirstAclShutsOthersOut() {
     // given
-    broker.close();
-    start(true);
+    restartForAcls("allow.everyone.if.no.acl.found", "true");
 
     // when, then
     assertThat(run("acl", "add", "ann", "read", "flights").lines())
@@ -186,6 +207,7 @@ class AccessCommandsIT {
   @Test
   void shouldRemoveAclsAsTheyWereAdded() {
     // given
+    restartForAcls();
     run("acl", "add", "ann", "all", "cluster:", "--host", "10.0.0.7");
 
     // when, then
@@ -220,6 +242,7 @@ class AccessCommandsIT {
   void shouldStoreOnlyRulesAndUsersThatCanTakeEffect() throws Exception {
     // given
     String password = Files.writeString(data.resolve("password"), "secret").toString();
+    restartForAcls();
     run("acl", "add", "ann", "read", "pay");
 
     // when

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.TestAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,14 @@ class ApplyIT {
   @BeforeAll
   static void start() throws IOException {
     broker =
-        new CommandBroker(folder.resolve("data"), "kafka.port", "0", "super.users", "User:root");
+        new CommandBroker(
+            folder.resolve("data"),
+            "kafka.port",
+            "0",
+            "security.mode",
+            "report",
+            "super.users",
+            "User:root;User:ANONYMOUS");
     Files.writeString(folder.resolve("ann"), "s\"e\\cret\r\n");
     apply(
             broker,
@@ -72,7 +80,7 @@ class ApplyIT {
 
   @Test
   void shouldExportTheSameFileAfterItIsAppliedToAnEmptyCluster() throws IOException {
-    try (CommandBroker first = new CommandBroker(folder.resolve("first"));
+    try (CommandBroker first = new CommandBroker(folder.resolve("first"), TestAccess.reporting());
         CommandBroker second =
             new CommandBroker(folder.resolve("second"), "security.mode", "enforce")) {
       // given
@@ -324,7 +332,9 @@ class ApplyIT {
   @LongRun
   void shouldExportNothingInSilenceThatANewClusterRefuses() throws IOException {
     try (CommandBroker own =
-            new CommandBroker(folder.resolve("odd"), "allow.everyone.if.no.acl.found", "true");
+            new CommandBroker(
+                folder.resolve("odd"),
+                TestAccess.reporting("allow.everyone.if.no.acl.found", "true"));
         CommandBroker empty = new CommandBroker(folder.resolve("empty"))) {
       // given
       own.done("acl", "add", "eve", "read", "*.pay");

@@ -13,6 +13,7 @@ import io.millrace.model.image.TierPointer;
 import io.millrace.record.KeyHash;
 import io.millrace.testing.Await;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.TestAccess;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalogs;
 import io.millrace.tier.directory.DirectoryStore;
@@ -53,7 +54,11 @@ class RestoreIT {
   static void fillBroker() throws Exception {
     old =
         broker(
-            shared.resolve("old"), shared.resolve("bucket"), "topic.defaults.retention.ms", "-1");
+            shared.resolve("old"),
+            shared.resolve("bucket"),
+            TestAccess.reporting("topic.defaults.retention.ms", "-1"));
+    // The copies are open, and would demand its log-in.
+    old.done("user", "delete", "admin");
     old.done("topic", "create", "orders", "--partitions", "2", "--config", TIERED);
     old.done(
         "topic",

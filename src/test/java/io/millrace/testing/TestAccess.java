@@ -10,6 +10,7 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.group.OpaqueBytes;
+import java.util.stream.Stream;
 
 /** ACLs and verifiers for tests. */
 public final class TestAccess {
@@ -32,5 +33,16 @@ public final class TestAccess {
   /** A verifier that no password passes. */
   public static ScramVerifier verifier(ScramMechanism mechanism, int salt) {
     return new ScramVerifier(mechanism, bytes(salt), 4_096, bytes(1), bytes(2));
+  }
+
+  /**
+   * The settings of a node that takes ACLs from clients without a log-in, and enforces none.
+   *
+   * @param more further names and values
+   */
+  public static String[] reporting(String... more) {
+    return Stream.concat(
+            Stream.of("security.mode", "report", "super.users", "User:ANONYMOUS"), Stream.of(more))
+        .toArray(String[]::new);
   }
 }

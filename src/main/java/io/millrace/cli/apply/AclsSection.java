@@ -13,6 +13,7 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.SecuritySettings;
+import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.Setting;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -175,10 +176,16 @@ final class AclsSection implements Section {
     removed.forEach(acl -> plan.onUnpruned("the ACL '" + line(acl) + "'"));
     // One request each, so that no ACL that allows is ever without the one that denies.
     if (!added.isEmpty()) {
+      SecurityMode mode = modeOf(admin);
+      if (mode == SecurityMode.OPEN) {
+        throw source.invalid(Acl.REFUSED_WHILE_OPEN);
+      }
       plan.add(
           admin.whoami().await().superUser() ? Plan.Stage.FIRST_ACLS : Plan.Stage.ACLS,
           source,
-          "+ acls" + noteOfMode(admin),
+          mode == SecurityMode.REPORT
+              ? "+ acls (they stop nobody while security.mode is report)"
+              : "+ acls",
           added.stream().map(AclsSection::line).toList(),
           () -> admin.addAcls(added).await());
     }
@@ -193,15 +200,14 @@ final class AclsSection implements Section {
     }
   }
 
-  /** A note for a cluster that stores ACLs and does not obey them; else nothing. */
-  private String noteOfMode(Admin admin) {
-    Setting<SecuritySettings.SecurityMode> mode = SecuritySettings.SECURITY_MODE;
+  /** The mode of the first node. Only an enforcing cluster hides its settings. */
+  private SecurityMode modeOf(Admin admin) {
+    Setting<SecurityMode> mode = SecuritySettings.SECURITY_MODE;
     return settings
         .inForce(admin)
         .flatMap(all -> Optional.ofNullable(all.after().get(mode.name())))
-        .filter(text -> mode.parse(text) != SecuritySettings.SecurityMode.ENFORCE)
-        .map(text -> " (they stop nobody while %s is %s)".formatted(mode, text))
-        .orElse("");
+        .map(mode::parse)
+        .orElse(SecurityMode.ENFORCE);
   }
 
   /** Refuses a removal that reads as the end of a right, and gives all rights to everybody. */

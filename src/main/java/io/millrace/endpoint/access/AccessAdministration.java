@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -99,6 +100,15 @@ public final class AccessAdministration {
    * @return how many changed; fails with CLUSTER_AUTHORIZATION_FAILED for others
    */
   public Future<Integer> changeUsers(AccessChange change) {
+    return changeUsers(change, this::requireEffective);
+  }
+
+  /** Adds the ACLs of another cluster. An open node stores them too, since they would be lost. */
+  public Future<Integer> copyAcls(List<Acl> acls) {
+    return changeUsers(new AccessChange.AddAcls(acls), this::requireMatching);
+  }
+
+  private Future<Integer> changeUsers(AccessChange change, Consumer<Acl> check) {
     if (!access.allows(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME)
         || !control.allowsChange(access.identity(), access.address(), change)) {
       access.auditChange(change, false);
@@ -106,7 +116,7 @@ public final class AccessAdministration {
     }
     try {
       if (change instanceof AccessChange.AddAcls add) {
-        add.acls().forEach(this::requireEffective);
+        add.acls().forEach(check);
       } else if (change instanceof AccessChange.StoreUser store) {
         requireUsableName(store.user().name());
       }
@@ -137,9 +147,20 @@ public final class AccessAdministration {
    * Refuses a new ACL that would not hold on every node. One that allows a host name is accepted,
    * as in Kafka: it lets nobody in.
    *
-   * @throws StreamException INVALID_REQUEST, or UNSUPPORTED_VERSION during an upgrade
+   * @throws StreamException INVALID_REQUEST, POLICY_VIOLATION on an open node, or
+   *     UNSUPPORTED_VERSION during an upgrade
    */
   public void requireEffective(Acl acl) {
+    requireMatching(acl);
+    // The ACL of require-login holds in every mode: it keeps open nodes from starting.
+    if (control.isOpen()
+        && !acl.equals(Acl.LOGIN_REQUIRED)
+        && !control.image().access().acls().contains(acl)) {
+      throw new StreamException(ErrorCode.POLICY_VIOLATION, Acl.REFUSED_WHILE_OPEN);
+    }
+  }
+
+  private void requireMatching(Acl acl) {
     if (control.image().access().acls().contains(acl)) {
       return;
     }

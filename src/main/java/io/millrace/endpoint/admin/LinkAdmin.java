@@ -8,7 +8,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
-import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
@@ -271,9 +270,6 @@ public final class LinkAdmin {
             added ->
                 dryRun || added.isEmpty()
                     ? Future.succeededFuture(added)
-                    : access
-                        .administration()
-                        .changeUsers(new AccessChange.AddAcls(added))
-                        .map(added));
+                    : access.administration().copyAcls(added).map(added));
   }
 }

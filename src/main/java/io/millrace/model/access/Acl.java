@@ -35,6 +35,11 @@ public record Acl(
           Operation.ALL,
           Permission.DENY);
 
+  /** The reason why a node without access control takes no new ACL. */
+  public static final String REFUSED_WHILE_OPEN =
+      "security.mode is open, so an ACL would stop no client; start the nodes with"
+          + " security.mode=report to prepare ACLs while clients keep working, or with enforce";
+
   private static final int MAX_LENGTH = 2_000;
 
   /**

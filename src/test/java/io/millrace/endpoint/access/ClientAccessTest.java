@@ -1,6 +1,7 @@
 package io.millrace.endpoint.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -31,6 +32,7 @@ import io.millrace.model.group.OpaqueBytes;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestAccess;
 import io.millrace.testing.TestQuotas;
+import io.vertx.core.Future;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -263,6 +265,42 @@ class ClientAccessTest {
         .hasMessage("a request that needs READ topic asks for WRITE topic");
   }
 
+  private AccessAdministration administration(String mode) {
+    return control("security.mode", mode)
+        .of(Identity.of(ALICE), "10.0.0.1", Needs.to(Operation.ALTER, ResourceType.CLUSTER))
+        .administration();
+  }
+
+  @Test
+  void shouldRefuseANewAclOnAnOpenNodeAndNameTheModeThatTakesIt() {
+    // given
+    Acl acl = TestAccess.mayRead("ann", "t");
+
+    // when // then
+    assertThatThrownBy(() -> administration("open").requireEffective(acl))
+        .hasMessageContaining("security.mode=report");
+    assertThat(administration("open").changeUsers(new AccessChange.AddAcls(List.of(acl))).cause())
+        .hasMessage(Acl.REFUSED_WHILE_OPEN);
+    assertThatCode(() -> administration("report").requireEffective(acl)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void shouldTakeCopiedAndStoredAclsAndRequireLoginOnAnOpenNode() {
+    // given
+    Acl acl = TestAccess.mayRead("ann", "t");
+    AccessAdministration open = administration("open");
+
+    // when
+    Future<Integer> copied = open.copyAcls(List.of(acl));
+
+    // then
+    assertThat(copied.succeeded()).isTrue();
+    metadata.changeAccess(rules -> rules.withAcls(List.of(acl)));
+    assertThatCode(() -> open.requireEffective(acl)).doesNotThrowAnyException();
+    assertThatCode(() -> open.requireEffective(Acl.LOGIN_REQUIRED)).doesNotThrowAnyException();
+    assertThat(open.changeUsers(new AccessChange.DeleteAcls(List.of(acl))).succeeded()).isTrue();
+  }
+
   /** Or anybody could prepare on an open node what another node enforces. */
   @Test
   void shouldHoldChangesOfUsersToTheAclsOfAnOpenClusterOnceItHasAnAdmin() {
@@ -415,7 +453,7 @@ class ClientAccessTest {
   @Test
   void shouldRefuseAddressRangesWhileSomeNodeWouldIgnoreThem() {
     // given
-    AccessAdministration administration = access().administration();
+    AccessAdministration administration = access("security.mode", "report").administration();
     Acl reading = TestAccess.mayRead("ann", "t");
     Function<String, Acl> denied =
         host -> new Acl(reading.pattern(), ALICE, host, Operation.READ, Permission.DENY);

@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.TestAccess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -40,7 +42,7 @@ final class AccessAdminIT {
 
   @BeforeAll
   static void start() {
-    broker = new KafkaBroker(data);
+    broker = new KafkaBroker(data, TestAccess.reporting());
     admin = broker.admin();
   }
 
@@ -80,6 +82,21 @@ final class AccessAdminIT {
     assertThat(deleted).containsExactlyInAnyOrder(literal, prefixed);
     assertThat(KafkaBroker.await(admin.describeAcls(AclBindingFilter.ANY).values()))
         .containsExactly(other);
+  }
+
+  @Test
+  void shouldRefuseAclsAsKafkaDoesWithoutAnAuthorizer(@TempDir Path own) {
+    try (KafkaBroker open = new KafkaBroker(own);
+        Admin client = open.admin()) {
+      // when
+      KafkaFuture<Void> created =
+          client.createAcls(List.of(acl(PatternType.LITERAL, "orders", "User:ann"))).all();
+
+      // then
+      assertThatThrownBy(created::get)
+          .hasCauseInstanceOf(SecurityDisabledException.class)
+          .hasMessageContaining("security.mode=report");
+    }
   }
 
   @Test

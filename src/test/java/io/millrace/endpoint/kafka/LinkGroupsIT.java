@@ -5,6 +5,7 @@ import static io.millrace.endpoint.kafka.KafkaCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.LongRun;
+import io.millrace.testing.TestAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -232,12 +233,13 @@ class LinkGroupsIT {
   private KafkaBroker broker(String name) {
     return new KafkaBroker(
         folder.resolve(name),
-        "tcp.port",
-        "0",
-        "offsets.topic.num.partitions",
-        "1",
-        "group.initial.rebalance.delay.ms",
-        "0");
+        TestAccess.reporting(
+            "tcp.port",
+            "0",
+            "offsets.topic.num.partitions",
+            "1",
+            "group.initial.rebalance.delay.ms",
+            "0"));
   }
 
   private static LinkSite site(KafkaBroker broker) {

@@ -10,6 +10,7 @@ import io.millrace.testing.Await;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.TestAccess;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -48,20 +49,23 @@ class LinkIT {
   }
 
   private static KafkaBroker broker(String name) {
+    String[] settings = {
+      "tcp.port",
+      "0",
+      "http.port",
+      "0",
+      "offsets.topic.num.partitions",
+      "2",
+      "transaction.state.log.num.partitions",
+      "2",
+      "log.retention.check.interval.ms",
+      "100",
+      "link.config.dir",
+      folder.toString()
+    };
+    // The target is open, and takes copied ACLs all the same.
     return new KafkaBroker(
-        folder.resolve(name),
-        "tcp.port",
-        "0",
-        "http.port",
-        "0",
-        "offsets.topic.num.partitions",
-        "2",
-        "transaction.state.log.num.partitions",
-        "2",
-        "log.retention.check.interval.ms",
-        "100",
-        "link.config.dir",
-        folder.toString());
+        folder.resolve(name), name.equals("east") ? TestAccess.reporting(settings) : settings);
   }
 
   @AfterAll

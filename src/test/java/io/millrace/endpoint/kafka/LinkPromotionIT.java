@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandResult;
 import io.millrace.testing.LongRun;
+import io.millrace.testing.TestAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,12 +45,8 @@ class LinkPromotionIT {
   private static KafkaBroker broker(String name) {
     return new KafkaBroker(
         folder.resolve(name),
-        "tcp.port",
-        "0",
-        "offsets.topic.num.partitions",
-        "2",
-        "log.cleaner.backoff.ms",
-        "100");
+        TestAccess.reporting(
+            "tcp.port", "0", "offsets.topic.num.partitions", "2", "log.cleaner.backoff.ms", "100"));
   }
 
   @AfterAll

@@ -14,6 +14,7 @@ import io.millrace.model.config.SettingScope;
 import io.millrace.server.Server;
 import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
+import io.millrace.testing.TestAccess;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -381,9 +382,12 @@ class LiveSettingsIT {
     broker =
         new KafkaBroker(
             data,
-            START.entrySet().stream()
-                .flatMap(each -> Stream.of(each.getKey(), each.getValue()))
-                .toArray(String[]::new));
+            TestAccess.reporting(
+                START.entrySet().stream()
+                    .flatMap(each -> Stream.of(each.getKey(), each.getValue()))
+                    .toArray(String[]::new)));
+    // It would count for users.max.
+    command("user", "delete", "admin").succeeded();
     admin = broker.admin();
     Properties client = broker.client();
     client.put("batch.size", "0");

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 
 /** Adds ACLs: all valid ones of a request together. */
@@ -51,6 +52,10 @@ final class CreateAclsHandler extends ApiHandler<CreateAclsRequestData> {
         ofValid.add(result);
       } catch (StreamException e) {
         fail(result, e);
+        if (e.code() == ErrorCode.POLICY_VIOLATION) {
+          // Kafka's error without an authorizer.
+          result.setErrorCode(Errors.SECURITY_DISABLED.code());
+        }
       }
       results.add(result);
     }
