@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Helm and Kubernetes' API server and controllers drive real nodes under load. The released chart is installed and upgraded. Then all
-# volumes are replaced, an upgrade and an eviction meet a pod that is down, and the cluster grows and shrinks. No record may be lost.
-# programs/kubelet.mjs runs the pods in network namespaces. Needs root.
+# Helm and Kubernetes' API server and controllers drive real nodes under load. The released chart is installed, and is upgraded with its
+# clients still connecting. Then all volumes are replaced, an upgrade and an eviction meet a pod that is down, and the cluster grows and shrinks.
+# No record may be lost. programs/kubelet.mjs runs the pods in network namespaces. Needs root.
 #
 #   89-controllers.sh [STEP...]   only these of upgrade, volumes, outage and scaling; without "upgrade", today's chart is installed
 #
@@ -23,7 +23,7 @@ export KUBECONFIG=$NODES_DIR/kubeconfig KUBECACHEDIR=$NODES_DIR/cache RELEASED_J
 if [[ ${1:-} != inside ]]; then
   rmdir "$NODES_DIR"
   unshare --mount --net --pid --fork --mount-proc true 2>/dev/null || { echo "not run: $WHAT (needs root and namespaces)" && exit; }
-  { can_run "$WHAT" node ip openssl git && has_chart_tools "$WHAT" helm kubectl kube-apiserver kube-controller-manager etcd; } || exit 0
+  { can_run "$WHAT" node ip openssl git kcat && has_chart_tools "$WHAT" helm kubectl kube-apiserver kube-controller-manager etcd; } || exit 0
   require_run
   if [[ ! -f $RELEASED_JAR ]]; then
     git -c core.autocrlf=false archive --prefix "released-$RELEASED/" "$RELEASED" | tar -x -C target
@@ -56,11 +56,12 @@ make_image() {
   cp -r "$2/packaging/image" "$NODES_DIR/images/$1"
   cp "$2/scripts/millrace" "$NODES_DIR/images/$1/bin"
   cp "$3" "$NODES_DIR/images/$1/millrace.jar"
+  grep -v '^#' "$2/packaging/Containerfile" | grep -o 'MILLRACE_[A-Z_]*=[^ ]*' >"$NODES_DIR/images/$1/variables"
   chmod -R a+rx "$NODES_DIR/images/$1"
 }
 
 start_kubernetes() {
-  local variables proxy=http://127.0.0.1:$((BASE_PORT + 3))/api/v1/namespaces/$NAMESPACE
+  local proxy=http://127.0.0.1:$((BASE_PORT + 3))/api/v1/namespaces/$NAMESPACE
   mkdir -p /run/netns
   mount -t tmpfs tmpfs /run/netns
   lab_up 4
@@ -78,29 +79,39 @@ start_kubernetes() {
   kubectl label namespace "$NAMESPACE" pod-security.kubernetes.io/enforce=restricted
   kubectl proxy --port $((BASE_PORT + 3)) >"$NODES_DIR/proxy.log" 2>&1 &
   await_that 60 'the controllers run' curl -sf -o /dev/null "$proxy/serviceaccounts/default"
-  mapfile -t variables < <(grep -o 'MILLRACE_[A-Z_]*=[^ ]*' packaging/Containerfile)
-  env -i "PATH=$PATH" "${variables[@]}" "MILLRACE_EVENT_LOOPS=$MILLRACE_EVENT_LOOPS" JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m' \
+  env -i "PATH=$PATH" "MILLRACE_EVENT_LOOPS=$MILLRACE_EVENT_LOOPS" JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m' \
     node scripts/full.d/programs/kubelet.mjs "$NODES_DIR" "$proxy" >"$NODES_DIR/kubelet.log" 2>&1 &
 }
 
-# install_chart CHART TAG: pod 1 joins after pod 2, so that the ids are not the pods' numbers.
+# install_chart CHART TAG OPTION...: pod 1 joins after pod 2, so that the ids are not the pods' numbers.
 install_chart() {
   touch "$NODES_DIR/hold-millrace-1"
   helm install millrace "$1" --set "image.tag=$2" --set "settings.cluster\.seeds=millrace-0.millrace-nodes.$NAMESPACE.svc.cluster.local:7800" \
-    --set 'settings.cluster\.found\.wait\.ms=0' >/dev/null
+    --set 'settings.cluster\.found\.wait\.ms=0' "${@:3}" >/dev/null
   await_pod millrace-2
   rm "$NODES_DIR/hold-millrace-1"
   await_rollout
   await_that 60 'three nodes vote' cluster_says 1 '(.voters | length) == 3'
 }
 
+# counted: the records of a topic of its own, after a Kafka client without a log-in has added one at each pod.
+counted() {
+  local i
+  for i in 1 2 3; do echo "$i" | timeout 90 kcat -b "$(lab_host "$i"):9092" -P -t visits -X enable.idempotence=true; done
+  timeout 90 kcat -b "$(lab_host 1):9092" -C -t visits -e -q | wc -l
+}
+
+# The load is that of TCP clients, and the ids are asked over HTTP.
 step_upgrade() {
   local claims
   claims=$(uids pvc)
+  millrace topic create visits
+  [[ $(counted) -eq 3 ]] || fail 'the released chart serves no Kafka client'
   change --set image.tag=new "${ALL_SEEDS[@]}" \
     --set-json 'podSecurityContext={"runAsNonRoot":true,"runAsUser":1000650000,"fsGroup":1000650000,"seccompProfile":{"type":"RuntimeDefault"}}'
   await_rollout
   [[ $(uids pvc) == "$claims" ]] || fail 'the upgrade has changed the volumes'
+  [[ $(counted) -eq 6 ]] || fail 'a Kafka client is not served after the upgrade'
 }
 
 step_volumes() {
@@ -149,7 +160,7 @@ git -c core.autocrlf=false archive --prefix released/ "$RELEASED" packaging scri
 make_image released "$NODES_DIR/released" "$RELEASED_JAR"
 make_image new . target/millrace.jar
 start_kubernetes
-if [[ $1 == upgrade ]]; then install_chart "$NODES_DIR/released/$CHART" released; else install_chart "$CHART" new; fi
+if [[ $1 == upgrade ]]; then install_chart "$NODES_DIR/released/$CHART" released; else install_chart "$CHART" new --set insecure=true; fi
 TOPICS=("$TOPIC")
 start_load "$TOPIC" "$(bootstrap 1 2 3)"
 for step in "$@"; do

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What the chart renders, without Kubernetes. Three pods get their command, user, variables, names, probes and network policy from the
 # manifest and the Containerfile, and run in network namespaces. Each start has a new address, which the name server learns late.
-# A rollout gated by the probes, and then a restart of all pods at once, must lose nothing under load. Needs root.
+# A rollout gated by the probes, and then a restart of all pods at once, must lose nothing under load. Needs root and helm.
 #
 # Environment: RATE (500) values a second; NAME_DELAY_SECONDS (6) from the start of a pod until its name is right.
 set -euo pipefail
@@ -118,8 +118,8 @@ require_run
 for pair in ip:iproute2 iptables:iptables; do
   command -v "${pair%%:*}" >/dev/null || install_or_fail "${pair##*:}" "${pair%%:*}"
 done
-cp packaging/kubernetes.yaml "$NODES_DIR/manifest.yaml"
-if has_chart_tools 'the chart itself, in place of packaging/kubernetes.yaml' helm; then render --no-hooks >"$NODES_DIR/manifest.yaml"; fi
+has_chart_tools 'the Kubernetes manifest' helm || { run_held=yes && exit; }
+render --no-hooks --set insecure=true >"$NODES_DIR/manifest.yaml"
 as_json "$NODES_DIR/manifest.yaml" >"$NODES_DIR/manifest.json"
 read -r user group < <(spec StatefulSet '.template.spec.securityContext | [.runAsUser, .runAsGroup] | @tsv')
 [[ $(image USER) == "$user:$group" ]] || fail 'the manifest and the image have different users'

@@ -94,6 +94,9 @@ settings: {}
 # Confirms that an upgrade may remove these retention or security values, such as logins.secret or log.retention.hours.
 remove: []
 
+# Allows an installation without tls.secret and logins.secret. Without the latter, every pod may read and write everything.
+insecure: false
+
 tls:
   # A Secret with tls.crt, tls.key and ca.crt. Enables TLS for all clients.
   secret: ""

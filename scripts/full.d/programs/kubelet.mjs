@@ -1,6 +1,7 @@
 // A stand-in for the scheduler and the kubelet: node kubelet.mjs FOLDER URL, where the URL is that of a namespace at "kubectl proxy".
 // It runs each pod's first container as a process, with the pod's user, variables and readiness probe, and writes the hosts file.
-// Pod N has the network namespace mrl(N+1). FOLDER/images/TAG is an image's home. A pod stays pending while FOLDER/hold-POD exists.
+// Pod N has the network namespace mrl(N+1). FOLDER/images/TAG is an image's home, with its variables in the file "variables".
+// A pod stays pending while FOLDER/hold-POD exists.
 import {spawn} from 'node:child_process';
 import fs from 'node:fs';
 import process from 'node:process';
@@ -47,7 +48,8 @@ async function volumeOf({metadata}) {
 function start({metadata, spec}, index, volume) {
   const [container] = spec.containers;
   const home = `${folder}/images/${container.image.split(':')[1]}`;
-  const env = {...process.env, PATH: `${home}/bin:${process.env.PATH}`};
+  const ofImage = fs.readFileSync(`${home}/variables`, 'utf8').trim().split('\n').map((line) => line.split('='));
+  const env = {...process.env, ...Object.fromEntries(ofImage), PATH: `${home}/bin:${process.env.PATH}`};
   const expand = (text) => text.replace(/\$\$|\$\((\w+)\)/g, (all, name) => (name ? env[name] ?? all : '$'));
   for (const {name, value, valueFrom} of container.env) {
     env[name] = valueFrom ? metadata[valueFrom.fieldRef.fieldPath.split('.')[1]] : expand(value);

@@ -1,4 +1,4 @@
-{{- /* A check, without objects. Helm resets each value that an upgrade does not repeat, which would open the cluster or delete records. */}}
+{{- /* Checks, without objects. Helm resets each value that an upgrade does not repeat, which would open the cluster or delete records. */}}
 {{- $name := include "millrace.name" . }}
 {{- $pod := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "template" dict }}
 {{- /* A change of storage deletes the StatefulSet, and leaves its pods and Services. */}}
@@ -25,12 +25,14 @@
 {{- $node = . }}
 {{- end }}
 {{- end }}
+{{- $runsOpen := false }}
 {{- if $node }}
 {{- $dropped := list }}
 {{- $variables := list }}
 {{- range $node.env }}
 {{- $variables = append $variables .name }}
 {{- end }}
+{{- $runsOpen = not (and (has "MILLRACE_TLS_KEY_FILE" $variables) (has "MILLRACE_SECURITY_ADMIN_PASSWORD_FILE" $variables)) }}
 {{- range $.Values.extraEnv }}
 {{- $variables = without $variables .name }}
 {{- end }}
@@ -69,4 +71,8 @@
 {{- with join "," $dropped }}
 {{- fail (printf "this upgrade lacks values that keep or protect records; give them again with --values or --reuse-values, or confirm with --set 'remove={%s}'" .) }}
 {{- end }}
+{{- end }}
+{{- /* An installation that runs without the two Secrets stays as it is, or its clients would be locked out. */}}
+{{- if not (or (and .Values.tls.secret .Values.logins.secret) .Values.insecure .Values.external.insecure $runsOpen) }}
+{{- fail "the nodes need TLS and authentication: name two Secrets with --set tls.secret=NAME,logins.secret=NAME, or accept the risk with --set insecure=true, which an installation that runs without them needs in helm template" }}
 {{- end }}

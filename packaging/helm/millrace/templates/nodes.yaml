@@ -105,6 +105,8 @@ spec:
             - name: MILLRACE_CLUSTER_SEEDS
               value: {{ join "," $seeds | quote }}
             - {name: MILLRACE_CLUSTER_PRIVATE_NETWORK, value: "true"}
+            # The chart checks the client ports itself. Between nodes, TLS is optional.
+            - {name: MILLRACE_INSECURE_ALLOW, value: "true"}
             - name: MILLRACE_HTTP_ALLOWED_HOSTS
               value: "{{ $name }},{{ $name }}.$(POD_NAMESPACE),{{ $name }}.$(POD_NAMESPACE).svc,{{ $name }}.$(DOMAIN),$(POD_NAME).{{ $name }}-nodes,$(MILLRACE_CLUSTER_HOST){{ range compact $hosts }},{{ . }}{{ end }}"
             {{- if $tls }}
@@ -130,10 +132,7 @@ spec:
             {{- if .Values.logins.secret }}
             - {name: MILLRACE_SECURITY_MODE, value: enforce}
             - {name: MILLRACE_SECURITY_ADMIN_PASSWORD_FILE, value: /etc/millrace/logins/admin}
-            {{- /* Older nodes have no hash of their last password, so they would miss a change of the Secret that comes with the upgrade. */}}
-            {{- if or .Release.IsInstall (lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" dict | toJson | contains "MILLRACE_SECURITY_ADMIN_PASSWORD_APPLY") }}
             - {name: MILLRACE_SECURITY_ADMIN_PASSWORD_APPLY, value: changed}
-            {{- end }}
             {{- end }}
             {{- with .Values.external.domain }}
             {{- $protocol := print (ternary "" "SASL_" (empty $.Values.logins.secret)) (ternary "SSL" "PLAINTEXT" $tls) }}
