@@ -5,6 +5,8 @@ services:
     image: ${MILLRACE_IMAGE:-millrace}
     ports: ["127.0.0.1:9092:9092", "127.0.0.1:8080:8080", "127.0.0.1:7070:7070"]
     environment:
+      # Everyone who reaches a port may read and write everything.
+      MILLRACE_INSECURE_ALLOW: "true"
       MILLRACE_LISTENERS: CONTAINERS://:19092,HOST://:9092
       MILLRACE_ADVERTISED_LISTENERS: CONTAINERS://millrace:19092,HOST://localhost:9092
       MILLRACE_LISTENER_SECURITY_PROTOCOL_MAP: CONTAINERS:PLAINTEXT,HOST:PLAINTEXT

@@ -8,6 +8,8 @@ x-settings: &settings
   MILLRACE_CLUSTER_SEEDS: millrace-1:7800,millrace-2:7800,millrace-3:7800
   # Every container of this network is trusted: it could act as a node.
   MILLRACE_CLUSTER_PRIVATE_NETWORK: "true"
+  # Everyone who reaches a port may read and write everything.
+  MILLRACE_INSECURE_ALLOW: "true"
   MILLRACE_LISTENERS: CONTAINERS://:19092,HOST://:9092
   MILLRACE_LISTENER_SECURITY_PROTOCOL_MAP: CONTAINERS:PLAINTEXT,HOST:PLAINTEXT
   # All clients on the host come from one address.

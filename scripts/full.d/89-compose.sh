@@ -2,7 +2,7 @@
 # Compose files in real containers. Each file for one broker is used from the host and from another container, and keeps its records
 # through "down" and "up". Three nodes lose no record through a kill, with clients on both listeners.
 #
-#   scripts/full.d/89-compose.sh [PART...]   apache, confluent, bitnami, logins, init-container, kafkas-volume, one-node, three-nodes
+#   scripts/full.d/89-compose.sh [PART...]   apache, confluent, bitnami, logins, init-container, kafkas-volume, refusal, one-node, three-nodes
 #
 # Needs podman with a base image (see lib/containers.sh), and the ports of the files.
 set -euo pipefail
@@ -48,6 +48,22 @@ one_broker() {
 
 # http_status HOST: of the topics, asked at the published port under this name.
 http_status() { curl -s -m 10 -o /dev/null -w '%{http_code}' -H "Host: $1" http://127.0.0.1:8080/v1/topics; }
+
+# connects PORT: whether another container reaches this port of the broker.
+connects() { podman run --rm --no-healthcheck --timeout 20 --network "$NETWORK" "$MILLRACE_IMAGE" bash -c ": </dev/tcp/kafka/$1" 2>/dev/null; }
+
+only_kafka_is_open() {
+  connects 19092 || fail "$part: Kafka's listener is closed"
+  if connects 7070 || connects 8080; then fail "$part: a port is open that the file does not name"; fi
+  say "$part: HTTP and TCP are closed to other containers"
+}
+
+refusal() {
+  local output
+  if output=$(podman run --rm --timeout 60 --network none "$MILLRACE_IMAGE" 2>&1); then fail 'the image starts without settings'; fi
+  [[ $output == *'docker run '*security.mode=enforce*'docker run '*MILLRACE_INSECURE_ALLOW=true* ]] || fail "the refusal lacks a command: $output"
+  say 'without settings, the image prints the commands for a secure and an open start'
+}
 
 logins() {
   local broker=${PROJECT}_kafka_1
@@ -121,12 +137,16 @@ three_nodes() {
 }
 
 require_image 'the Compose files'
-[[ $# -gt 0 ]] || set -- apache confluent bitnami logins init-container kafkas-volume one-node three-nodes
+[[ $# -gt 0 ]] || set -- apache confluent bitnami logins init-container kafkas-volume refusal one-node three-nodes
 for part in "$@"; do
   file=$PWD/scripts/full.d/programs/containers/$part.yaml
   [[ -f $file ]] || file=$PWD/packaging/compose/$part.yaml
   case $part in
-    apache | confluent | bitnami) one_broker kafka localhost:29092 ;;
+    apache | confluent | bitnami)
+      one_broker kafka localhost:29092
+      only_kafka_is_open
+      ;;
+    refusal) refusal ;;
     logins) logins ;;
     init-container) init_container ;;
     kafkas-volume) kafkas_volume ;;

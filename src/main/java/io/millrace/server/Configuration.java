@@ -230,6 +230,7 @@ record Configuration(
         SettingsCheck.warnings(settings).forEach(given::warn);
         KafkaVolumes.refusal(Path.of(settings.get(ServerSettings.DATA_DIR)))
             .ifPresent(problems::add);
+        problems.addAll(new ImagePorts(given).remedies());
       }
       ListedUsers users = ListedUsers.of(passwords, settings, problems);
       requireNoProblems();

@@ -100,6 +100,11 @@ final class KafkaListenerCheck {
     return problems;
   }
 
+  /** Whether other machines can reach a listener without TLS and client authentication. */
+  boolean hasOpenListener() {
+    return named.stream().anyMatch(this::isOpen);
+  }
+
   private boolean isOpen(KafkaListener listener) {
     return !SettingsCheck.isLoopback(listener.address().host())
         && !(listener.protocol().hasTls() && authenticates(listener));

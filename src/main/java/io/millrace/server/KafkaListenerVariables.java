@@ -31,6 +31,7 @@ final class KafkaListenerVariables {
 
   private final Map<String, Given> kafka;
   private final GivenSettings own;
+  private final boolean hasOwnListeners;
   private final Set<String> controllers = new HashSet<>();
   private final Map<String, String> protocols = new HashMap<>();
 
@@ -40,6 +41,7 @@ final class KafkaListenerVariables {
   KafkaListenerVariables(Map<String, Given> kafka, GivenSettings own) {
     this.kafka = kafka;
     this.own = own;
+    this.hasOwnListeners = own.has(LISTENERS);
     entries("controller.listener.names").forEach(name -> controllers.add(nameOf(name)));
     if (controllers.isEmpty()) {
       controllers.add(
@@ -133,6 +135,13 @@ final class KafkaListenerVariables {
   /** The list of listeners, if Kafka's settings have one. */
   Optional<Given> given() {
     return Optional.ofNullable(kafka.get(LISTENERS));
+  }
+
+  /** The setting of Kafka that names the listeners in effect, if one does. */
+  Optional<Given> naming() {
+    return given()
+        .or(() -> Optional.ofNullable(kafka.get(ADVERTISED)))
+        .filter(any -> !hasOwnListeners);
   }
 
   /** The protocols of the listeners for clients. */

@@ -1,11 +1,11 @@
 package io.millrace.server;
 
+import io.millrace.endpoint.Listener;
 import io.millrace.model.UserText;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.User;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SecuritySettings;
-import io.millrace.model.config.Setting;
 import io.millrace.server.GivenSettings.Given;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -106,14 +106,13 @@ final class KafkaLogins {
 
   /** Takes back the image's open addresses, which matter in the network of the host. */
   private void keepOnLoopback(Given list) {
-    for (Setting<String> host : List.of(ListenerSettings.TCP_HOST, ListenerSettings.HTTP_HOST)) {
-      Given images = new Given("0.0.0.0", "environment " + host.environmentName());
-      if (own.find(host.name()).equals(Optional.of(images))) {
-        own.give(host.name(), new Given("127.0.0.1", list.origin()));
-        own.warn(
-            "%s is 127.0.0.1, since %s binds no listener to every address; --set %s=0.0.0.0 opens it"
-                .formatted(host.name(), list.origin(), host.name()));
-      }
+    for (Listener port : ImagePorts.OTHERS) {
+      new ImagePorts(own)
+          .keepOnLoopback(
+              port,
+              list,
+              "binds no listener to every address; --set %s=0.0.0.0 opens it"
+                  .formatted(port.host()));
     }
   }
 

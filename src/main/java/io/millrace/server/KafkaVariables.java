@@ -72,8 +72,20 @@ final class KafkaVariables {
     translated.forEach((name, given) -> take(name, given, own));
     Optional.ofNullable(kafka.get("message.max.bytes")).ifPresent(size -> fitRequests(size, own));
     new KafkaVolumes(root, own).apply(logDirs);
+    listeners
+        .naming()
+        .or(() -> plaintextConsent(environment))
+        .ifPresent(new ImagePorts(own)::openOnlyKafka);
     warnOfOwnAddress(own);
     return passwords;
+  }
+
+  /** The variable by which a file for Bitnami's image asks for its default listener. */
+  private static Optional<Given> plaintextConsent(Map<String, String> environment) {
+    String variable = "ALLOW_PLAINTEXT_LISTENER";
+    return Optional.ofNullable(environment.get(variable))
+        .filter(text -> text.matches("(?i)yes|true|1"))
+        .map(text -> new Given(text, "environment " + variable));
   }
 
   /**

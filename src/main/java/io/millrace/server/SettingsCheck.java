@@ -162,7 +162,7 @@ final class SettingsCheck {
   }
 
   /** Whether other machines can reach the listener without TLS and client authentication. */
-  private static boolean isOpen(SettingValues settings, Listener listener) {
+  static boolean isOpen(SettingValues settings, Listener listener) {
     boolean isProtected =
         settings.get(listener.tlsEnable())
             && (settings.get(ListenerSettings.TLS_CLIENT_AUTH) == TlsClientAuth.REQUIRED

@@ -274,7 +274,7 @@ class KafkaVariablesTest {
     Files.writeString(root.resolve(name), text);
   }
 
-  /** The settings in the image with these further variables. */
+  /** The settings in the image with insecure.allow and these further variables. */
   private Configuration load(String variables) {
     String image =
         "MILLRACE_KAFKA_VARIABLES_ENABLE=true MILLRACE_DATA_DIR=/var/lib/millrace"
