@@ -130,7 +130,12 @@ final class ConsumerPositions {
 
   /** The token that continues from here. */
   String resumeToken(String clusterId) {
-    List<ResumeToken.Position> positions = new ArrayList<>();
+    return resumeToken(clusterId, List.of());
+  }
+
+  /** The same with the {@link TableEntries} of a table. */
+  String resumeToken(String clusterId, List<ResumeToken.Position> entries) {
+    List<ResumeToken.Position> positions = new ArrayList<>(entries);
     places.forEach(
         (partition, place) ->
             positions.add(

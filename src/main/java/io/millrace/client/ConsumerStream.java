@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.protocol.stream.message.TableOpened;
 import io.millrace.client.ConsumerSettings.OffsetReset;
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.client.StreamState.Phase;
@@ -56,6 +57,7 @@ final class ConsumerStream implements Connection.Listener {
   private boolean isClosed;
   private String clusterId = "";
   private final ConsumerPositions startPositions = new ConsumerPositions();
+  private final TableEntries tableEntries = new TableEntries();
   private boolean established; // The received positions are known.
   private @Nullable MemberHandover handover;
   private @Nullable Completable<Void> opening;
@@ -140,7 +142,7 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   String resumeToken(ConsumerPositions positions) {
-    return positions.resumeToken(clusterId);
+    return positions.resumeToken(clusterId, tableEntries.at(positions));
   }
 
   /** Begins a subscription, in place of the one before. */
@@ -219,6 +221,9 @@ final class ConsumerStream implements Connection.Listener {
       failSubscription(ClientExceptions.unsupported("filters by a schema version"));
       return;
     }
+    if (!established) {
+      tableEntries.clear();
+    }
     receiver.onNewStream();
     state.toOpening();
     StartPosition start = subscription.start();
@@ -270,6 +275,7 @@ final class ConsumerStream implements Connection.Listener {
   private void onSought(Position position) {
     TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
     receiver.begin(position);
+    tableEntries.onSought(partition);
     delivery.target().onSought(partition);
     if (group != null) {
       group.commits().onSought(partition);
@@ -304,7 +310,7 @@ final class ConsumerStream implements Connection.Listener {
 
   @Override
   public List<String> features() {
-    return List.of(Features.SPLITS, Features.START_RULE);
+    return List.of(Features.SPLITS, Features.START_RULE, Features.TABLE_TOKENS);
   }
 
   @Override
@@ -390,6 +396,8 @@ final class ConsumerStream implements Connection.Listener {
     }
     if (message instanceof Subscribed subscribed) {
       onSubscribed(subscribed);
+    } else if (message instanceof TableOpened table) {
+      tableEntries.add(table);
     } else if (message instanceof Unsubscribed unsubscribed) {
       end(unsubscribed.getReason());
     } else if (message instanceof Error error) {

@@ -68,6 +68,10 @@ final class LikePattern {
     return next;
   }
 
+  String source() {
+    return source;
+  }
+
   boolean matches(ByteBuffer text) {
     long state = 1;
     for (int at = text.position(); at < text.limit() && state != 0; at++) {

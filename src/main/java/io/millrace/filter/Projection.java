@@ -26,6 +26,10 @@ final class Projection {
     this.tree = new JsonPaths(paths);
   }
 
+  List<String> canonicalPaths() {
+    return paths.stream().map(CanonicalText::of).toList();
+  }
+
   int steps() {
     return paths.stream().mapToInt(List::size).sum();
   }

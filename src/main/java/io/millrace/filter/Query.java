@@ -194,6 +194,11 @@ public final class Query {
     return new Query(allowed, asked, chosen, shown, view, tellsErasures, true);
   }
 
+  /** Its conditions and selection as a text that is the same on every node, in any spelling. */
+  public String canonicalText() {
+    return CanonicalText.of(where) + (select == null ? "" : select.canonicalPaths());
+  }
+
   /** Whether the reader or its ticket selects parts of values. */
   public boolean selects() {
     return select != null;

@@ -52,7 +52,7 @@ export class Connection {
 
   /** @type {Error | null} The reason why it has ended permanently. */
   closed = null;
-  features = ['moves', 'nodeStatus', 'splits'];
+  features = ['moves', 'nodeStatus', 'splits', 'tableTokens'];
   requests;
 
   #urls;

@@ -19,6 +19,12 @@ export class Positions {
    */
   #logs = new Map();
 
+  /**
+   * The other entries of a table's token: its identity, and the ends of its snapshots.
+   * @type {OfPartition[]}
+   */
+  tableEntries = [];
+
   get all() {
     return [...this.byKey.values()];
   }
@@ -63,6 +69,7 @@ export class Positions {
   toToken(clusterId) {
     /** @type {any[]} */
     const positions = Array.from(this.byKey, ([key, { partition, offset }]) => ({ ...this.#logs.get(key), partition, nextOffset: offset }));
-    return positions.every(({ topicId }) => topicId) ? toCursor(clusterId, positions) : null;
+    const entries = this.tableEntries.filter((entry) => !entry.topic || (this.byKey.get(keyOf(entry))?.offset ?? Infinity) < BigInt(entry.nextOffset));
+    return positions.every(({ topicId }) => topicId) ? toCursor(clusterId, [...positions, ...entries]) : null;
   }
 }

@@ -184,6 +184,9 @@ export class Reader {
       case 'subscribed':
         this.#subscribed(message);
         break;
+      case 'tableOpened':
+        this.#positions.tableEntries = message.tokenEntries;
+        break;
       case 'schemaVersionUsed':
         this.schemaVersion = message.version;
         break;
@@ -247,6 +250,7 @@ export class Reader {
     if (error) return void this.end(error);
     this.disconnected();
     this.#positions.byKey.clear();
+    this.#positions.tableEntries = [];
     this.#wasOpen = false;
     this.#send({ type: 'unsubscribe' });
   }

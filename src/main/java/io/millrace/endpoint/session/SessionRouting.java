@@ -62,6 +62,7 @@ public final class SessionRouting {
   private boolean moves;
   private boolean wantsAncestors;
   private boolean knowsStartRule;
+  private boolean writesTableTokens;
   private long askedAtAgeMs;
 
   /** The last topic to which the client has written a record with both a key and a partition. */
@@ -211,6 +212,7 @@ public final class SessionRouting {
     learnsNodes = isTcp() && features.contains(Features.NODES);
     moves = features.contains(Features.MOVES);
     wantsAncestors = features.contains(Features.SPLITS);
+    writesTableTokens = features.contains(Features.TABLE_TOKENS);
     knowsStartRule = features.contains(Features.START_RULE);
     onImage();
   }
@@ -223,6 +225,11 @@ public final class SessionRouting {
   /** True if the client has announced {@link Features#START_RULE}. */
   public boolean knowsStartRule() {
     return knowsStartRule;
+  }
+
+  /** True if the client has announced {@link Features#TABLE_TOKENS}. */
+  public boolean writesTableTokens() {
+    return writesTableTokens;
   }
 
   /** Tells the client of changed topics, and of changed addresses of the nodes. */

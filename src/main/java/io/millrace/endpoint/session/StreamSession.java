@@ -286,9 +286,15 @@ public final class StreamSession implements FrameHandler {
     try {
       loop.messages().subscribeByUrl(this, subscribe, query, access);
     } catch (StreamException e) {
-      fail(subscribe, e);
-      close(CloseCode.SUBSCRIPTION_FAILED, String.valueOf(e.getMessage()));
+      refuseUrl(subscribe.getStreamId(), e);
     }
+  }
+
+  /** Sends the error of a subscription by URL, and closes the connection. */
+  public void refuseUrl(int streamId, StreamException refusal) {
+    String reason = String.valueOf(refusal.getMessage());
+    sendError(null, streamId, refusal.code(), reason);
+    close(CloseCode.SUBSCRIPTION_FAILED, reason);
   }
 
   /**

@@ -196,6 +196,22 @@ public final class StreamRoutes implements HttpRoutes {
     if ((socket && refuseLogin(context, access)) || refuseAsFull(context, access)) {
       return;
     }
+    try {
+      subscribeByUrl(context, access, socket);
+    } catch (StreamException refusal) {
+      if (!socket) {
+        throw refusal;
+      }
+      // A page cannot see the status of a WebSocket's response, and would try again for ever.
+      upgrade(context, access, (session, transport) -> session.refuseUrl(StreamUrl.STREAM_ID, refusal));
+    }
+  }
+
+  /**
+   * @throws StreamException before the response begins, if the URL is invalid
+   */
+  private void subscribeByUrl(RoutingContext context, ClientAccess access, boolean socket) {
+    HttpServerRequest request = context.request();
     TopicName name = new TopicName(context.pathParam("topic"));
     ClientAccess reading = access.filteringKeys();
     TopicImage topic = reading.topic(READ, name.value());

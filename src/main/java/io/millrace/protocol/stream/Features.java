@@ -192,5 +192,8 @@ public final class Features {
    */
   public static final String START_RULE = "startRule";
 
+  /** The client writes resume tokens itself, and wants tableOpened. */
+  public static final String TABLE_TOKENS = "tableTokens";
+
   private Features() {}
 }

@@ -43,6 +43,9 @@ public record ResumeToken(String clusterId, List<Position> positions) {
   private static final int MAX_VARINT_BYTES = 10;
   private static final int MAX_CLUSTER_ID_BYTES = 255;
 
+  /** The first half of the name of a table's identity: "table" in ASCII. */
+  private static final long TABLE_BITS = 0x7461626c65000000L;
+
   /** The largest length of a token in characters: some 100,000 partitions. */
   public static final int MAX_LENGTH = 1 << 21;
 
@@ -91,6 +94,19 @@ public record ResumeToken(String clusterId, List<Position> positions) {
     TopicId id = partition.topicId();
     return new PartitionId(
         new TopicId(~id.mostSignificantBits(), ~id.leastSignificantBits()), partition.partition());
+  }
+
+  /**
+   * The name under which a token identifies its table. An earlier release ignores it as an unknown
+   * topic too.
+   */
+  public static PartitionId ofTable(long digest) {
+    return new PartitionId(new TopicId(TABLE_BITS, digest), 0);
+  }
+
+  /** Whether this name in a token identifies a table. */
+  public static boolean isOfTable(PartitionId name) {
+    return name.topicId().mostSignificantBits() == TABLE_BITS;
   }
 
   /** This token with another offset in one of its partitions. */

@@ -71,9 +71,19 @@ public final class TableCursor {
     return heapBytes;
   }
 
-  /** Continues an interrupted first pass. A truncation may have lowered its end since. */
-  public Future<TableCursor> continueTo(long end) {
-    return find(List.of()).map(found -> endAt(Math.min(end, found.indexedEndOffset()), null));
+  /**
+   * Continues an interrupted first pass. A truncation may have lowered its end since.
+   *
+   * @param keys the only ones that it can have, if they are known
+   */
+  public Future<TableCursor> continueTo(long latestEnd, Optional<List<ByteBuffer>> keys) {
+    return find(keys.orElse(List.of()))
+        .map(
+            found -> {
+              long end = Math.min(latestEnd, found.indexedEndOffset());
+              return endAt(
+                  end, keys.isEmpty() ? null : new TreeSet<>(found.offsets()).headSet(end, false));
+            });
   }
 
   /**
@@ -87,13 +97,7 @@ public final class TableCursor {
 
   private Future<TableCursor> begin(Optional<List<ByteBuffer>> keys) {
     onAtEnd(loop.nowNanos());
-    return find(keys.orElse(List.of()))
-        .map(
-            found -> {
-              long end = found.indexedEndOffset();
-              return endAt(
-                  end, keys.isEmpty() ? null : new TreeSet<>(found.offsets()).headSet(end, false));
-            });
+    return continueTo(Long.MAX_VALUE, keys);
   }
 
   /** The prefix of all keys that a query can match; empty for other topics, or if there is none. */

@@ -88,7 +88,7 @@ public final class StreamSubscription implements OpenStream {
         new RecordStream(
             session, reads, id, StreamOptions.of(message, selfGranting), cursors, access);
     Query query = topics.withinTicket(asked == null ? Query.EVERYTHING : asked);
-    boolean isTable = message.getStart().equals(StartSpec.TABLE);
+    boolean isTable = TableStart.isWanted(message, start, topics);
     boolean hasVersion = schemaVersion != ContentDecoder.AS_WRITTEN;
     if (hasVersion && topics.names().size() != 1) {
       throw new StreamException(
@@ -99,7 +99,7 @@ public final class StreamSubscription implements OpenStream {
         () -> {
           Query resolved = query.readingAs(schemaVersion);
           if (isTable || !resolved.isEverything()) {
-            Object source = sourceOf(message, session.isolation());
+            Object source = sourceOf(message, session.isolation(), isTable);
             resolved = stream.filterBy(resolved, source, asked != null || hasVersion, isTable);
           }
           table = isTable ? new TableStart(session, reads, message, topics, resolved) : null;
@@ -125,14 +125,13 @@ public final class StreamSubscription implements OpenStream {
   }
 
   /** The partitions of members differ, and so can those of a pattern, by the client's rights. */
-  private static Object sourceOf(Subscribe message, Isolation isolation) {
+  private static Object sourceOf(Subscribe message, Isolation isolation, boolean isTable) {
     return message.getGroup() != null || message.getPattern() != null
         ? new Object()
         : List.of(
             List.copyOf(message.getTopics()),
             List.copyOf(message.getPartitions()),
-            isolation,
-            message.getStart().equals(StartSpec.TABLE));
+isolation, isTable);
   }
 
   /** Finds the start positions and reports them to the client; fails if they cannot be found. */
@@ -152,9 +151,10 @@ public final class StreamSubscription implements OpenStream {
         () -> versioned.compose(known -> ends == null ? findStart() : ends),
         positions -> {
           stream.place(positions);
-          stream.open();
-          if (table != null && table.resets(start)) {
-            cursors.all().forEach(cursor -> stream.gap(cursor, cursor.position(), "reset"));
+          if (table == null) {
+            stream.open();
+          } else {
+            table.open(stream, start);
           }
           cursors.all().forEach(stream::toBehind);
           onImage();

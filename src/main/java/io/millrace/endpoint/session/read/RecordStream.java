@@ -250,7 +250,7 @@ public final class RecordStream implements Subscriber {
   }
 
   public ResumeToken resumeToken() {
-    return cursors.resumeToken(session.loop().image().clusterId(), session.urlOptions() != null);
+    return cursors.resumeToken(session.loop().image().clusterId());
   }
 
   /** Whether the client has got only a part of a batch. */

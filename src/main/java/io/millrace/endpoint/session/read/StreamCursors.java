@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.read;
 
+import org.jspecify.annotations.Nullable;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.tail.FoldableCursors;
 import io.millrace.model.ErrorCode;
@@ -23,6 +24,7 @@ public final class StreamCursors extends FoldableCursors {
   private final int streamId;
   private final SubscribedTopics topics;
   private final int maxPartitions;
+  private @Nullable PartitionId table;
 
   public StreamCursors(int streamId, SubscribedTopics topics, int maxPartitions) {
     this.streamId = streamId;
@@ -114,19 +116,43 @@ public final class StreamCursors extends FoldableCursors {
         .collect(Collectors.toMap(StreamCursor::partition, StreamCursor::toMessage));
   }
 
-  /**
-   * @param withSnapshots whether it also has the ends of a table's unfinished first passes
-   */
-  ResumeToken resumeToken(String clusterId, boolean withSnapshots) {
+  /** Makes its tokens those of a table; see {@link ResumeToken#ofTable}. */
+  void identifyTable(PartitionId name) {
+    table = name;
+  }
+
+  /** The entries that the token of a table has besides its positions; empty for other streams. */
+  List<Position> tableEntries() {
+    if (table == null) {
+      return List.of();
+    }
+    List<Position> entries = new ArrayList<>();
+    entries.add(new Position("", table.topicId().toString(), table.partition(), 0L, -1));
+    for (StreamCursor cursor : views()) {
+      if (cursor.table() != null && cursor.isInFirstPass()) {
+        PartitionId name = ResumeToken.snapshotOf(cursor.partition());
+        long end = cursor.table().endOffset();
+        entries.add(
+            new Position(
+                cursor.topic().value(), name.topicId().toString(), name.partition(), end, -1));
+      }
+    }
+    return entries;
+  }
+
+  ResumeToken resumeToken(String clusterId) {
     List<ResumeToken.Position> positions = new ArrayList<>(size());
     for (StreamCursor cursor : views()) {
       positions.add(
           new ResumeToken.Position(cursor.partition(), cursor.position(), cursor.leaderEpoch()));
-      if (withSnapshots && cursor.table() != null && cursor.isInFirstPass()) {
+      if (cursor.table() != null && cursor.isInFirstPass()) {
         positions.add(
             new ResumeToken.Position(
                 ResumeToken.snapshotOf(cursor.partition()), cursor.table().endOffset(), -1));
       }
+    }
+    if (table != null) {
+      positions.add(new ResumeToken.Position(table, 0, -1));
     }
     return new ResumeToken(clusterId, positions);
   }

@@ -1,5 +1,9 @@
 package io.millrace.endpoint.session.read;
 
+import io.millrace.protocol.stream.message.TableOpened;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+import java.util.OptionalLong;
 import io.millrace.bus.client.KeyClient;
 import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.session.SessionLoop;
@@ -34,13 +38,15 @@ import java.util.function.Supplier;
  */
 public final class TableStart {
   private static final int PARTITIONS_AT_ONCE = 16;
-  private static final int TABLE_BYTES = 300;
+  private static final int TABLE_BYTES = 360;
+  private static final PartitionId NO_TABLE = ResumeToken.ofTable(0);
 
   private final StreamSession session;
   private final SessionLoop loop;
   private final LiveViews liveViews;
   private final StartResolver resolver;
   private final Query query;
+  private final PartitionId identity;
   private final Map<TopicName, TopicImage> topics = new HashMap<>();
 
   /**
@@ -65,6 +71,18 @@ public final class TableStart {
       KeyClient.requireIndex(topic);
       topics.put(topic.name(), topic);
     }
+    this.identity = identityOf(message, subscribed, query);
+  }
+
+  /** Tables with the same identity have the same rows. */
+  private static PartitionId identityOf(
+      Subscribe message, SubscribedTopics subscribed, Query query) {
+    String text =
+        subscribed.topics().stream().map(topic -> topic.id().toString()).sorted().toList()
+            + message.getPartitions().stream().sorted().toList().toString()
+            + query.canonicalText();
+    UUID digest = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+    return ResumeToken.ofTable(digest.getLeastSignificantBits());
   }
 
   /** An estimate of a table's heap. The keys of a live view count as {@link TableMemory}. */
@@ -82,9 +100,56 @@ public final class TableStart {
     return !query.testsOnlyKeys();
   }
 
-  /** Whether the client wants to continue, but has to forget its rows, which nobody else knows. */
-  public boolean resets(StartSpec from) {
-    return isLiveView() && !(from instanceof StartSpec.Earliest);
+  /**
+   * Whether a subscription is a table. A token from within a snapshot continues as one with either
+   * start, since the log after its positions has outdated records.
+   */
+  public static boolean isWanted(Subscribe message, StartSpec from, SubscribedTopics subscribed) {
+    if (message.getStart().equals(StartSpec.TABLE)) {
+      return true;
+    }
+    return from instanceof StartSpec.Resume resume
+        && message.getGroup() == null
+        && message.getPattern() == null
+        && subscribed.topics().stream()
+            .flatMap(topic -> subscribed.partitions(topic).mapToObj(topic::partitionId))
+            .anyMatch(partition -> snapshotEnd(resume, partition).isPresent());
+  }
+
+  /** The end of the snapshot that a token's position is in; empty if it is in none. */
+  private static OptionalLong snapshotEnd(StartSpec.Resume token, PartitionId partition) {
+    ResumeToken.Position position = token.positions().get(partition);
+    ResumeToken.Position end = token.positions().get(ResumeToken.snapshotOf(partition));
+    return position != null && end != null && position.nextOffset() < end.nextOffset()
+        ? OptionalLong.of(end.nextOffset())
+        : OptionalLong.empty();
+  }
+
+  /**
+   * Whether the client wants to continue, but has to forget its rows: those of a live view, which
+   * nobody else knows, or those of another table.
+   */
+  private boolean resets(StartSpec from) {
+    boolean isOfAnother =
+        from instanceof StartSpec.Resume resume
+            && !resume.positions().containsKey(identity)
+            && resume.positions().keySet().stream().anyMatch(ResumeToken::isOfTable);
+    return isOfAnother || (isLiveView() && !(from instanceof StartSpec.Earliest));
+  }
+
+  /** Opens the stream, whose cursors are placed, and tells the client if it must forget its rows. */
+  public void open(RecordStream stream, StartSpec from) {
+    boolean resets = resets(from);
+    // A client that loses its connection before the gap still has its old rows.
+    stream.cursors.identifyTable(resets ? NO_TABLE : identity);
+    if (session.routing.writesTableTokens()) {
+      session.send(new TableOpened(stream.id(), stream.cursors.tableEntries()));
+    }
+    stream.open();
+    if (resets) {
+      stream.cursors.all().forEach(cursor -> stream.gap(cursor, cursor.position(), "reset"));
+      stream.cursors.identifyTable(identity);
+    }
   }
 
   /**
@@ -118,18 +183,18 @@ public final class TableStart {
       StartSpec.Resume from, Collection<StreamCursor> cursors) {
     Map<StreamCursor, Long> ends = new HashMap<>();
     for (StreamCursor cursor : cursors) {
-      ResumeToken.Position end = from.positions().get(ResumeToken.snapshotOf(cursor.partition()));
-      if (end != null) {
-        ends.put(cursor, end.nextOffset());
-      }
+      snapshotEnd(from, cursor.partition()).ifPresent(end -> ends.put(cursor, end));
     }
-    return BoundedCalls.forEach(
+    if (ends.isEmpty()) {
+      return Future.succeededFuture(List.of());
+    }
+    return listedKeys().compose(keys -> BoundedCalls.forEach(
         List.copyOf(ends.entrySet()),
         PARTITIONS_AT_ONCE,
         end ->
             newTable(end.getKey())
-                .continueTo(end.getValue())
-                .onSuccess(table -> end.getKey().useTable(table, null)));
+                .continueTo(end.getValue(), keys)
+                .onSuccess(table -> end.getKey().useTable(table, null))));
   }
 
   /** Follows the settings of the topics. */

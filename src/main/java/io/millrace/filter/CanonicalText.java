@@ -1,0 +1,62 @@
+package io.millrace.filter;
+
+import io.millrace.model.Buffers;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The text of a condition in one fixed spelling, which is the same on every node. Resume tokens hold
+ * its digest, so a change of the spelling resets the tables that continue from them.
+ */
+final class CanonicalText {
+  private CanonicalText() {}
+
+  static String of(Condition condition) {
+    if (condition instanceof Condition.And and) {
+      return "and" + inAnyOrder(and.parts().stream().map(CanonicalText::of));
+    } else if (condition instanceof Condition.Or or) {
+      return "or" + inAnyOrder(or.parts().stream().map(CanonicalText::of));
+    } else if (condition instanceof Condition.Not not) {
+      return "not(" + of(not.negated()) + ")";
+    }
+    Field field = ((Condition.OnField) condition).field();
+    return field.source() + of(field.path()) + testOf(condition);
+  }
+
+  /** The text of a path, whose steps are names and indexes. */
+  static String of(List<Object> path) {
+    return path.stream()
+        .map(step -> step instanceof String name ? quoted(name) : step.toString())
+        .collect(Collectors.joining(",", "[", "]"));
+  }
+
+  private static String testOf(Condition condition) {
+    if (condition instanceof Condition.In in) {
+      return "in" + inAnyOrder(in.literals().stream().map(CanonicalText::of));
+    } else if (condition instanceof Condition.Below below) {
+      return (below.isInclusive() ? "<=" : "<") + of(below.literal());
+    } else if (condition instanceof Condition.StartsWith startsWith) {
+      return "starts" + of(startsWith.prefix());
+    } else if (condition instanceof Condition.Like like) {
+      return "like" + quoted(like.pattern().source());
+    }
+    return condition instanceof Condition.HasElement has ? "has" + of(has.literal()) : "null";
+  }
+
+  private static String of(Datum literal) {
+    if (literal instanceof Datum.Text text) {
+      return quoted(HexFormat.of().formatHex(Buffers.toArray(text.bytes())));
+    }
+    return literal instanceof Datum.Decimal number ? number.value().toString() : literal.toString();
+  }
+
+  private static String quoted(String text) {
+    return "'" + text.replace("'", "''") + "'";
+  }
+
+  private static String inAnyOrder(Stream<String> parts) {
+    return parts.sorted().collect(Collectors.joining(",", "(", ")"));
+  }
+}
