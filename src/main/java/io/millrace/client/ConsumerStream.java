@@ -1,6 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.protocol.stream.message.TableOpened;
 import io.millrace.client.ConsumerSettings.OffsetReset;
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.client.StreamState.Phase;
@@ -16,6 +15,7 @@ import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Subscribed;
+import io.millrace.protocol.stream.message.TableOpened;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.UseSchemaVersion;

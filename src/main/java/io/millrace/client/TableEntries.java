@@ -6,10 +6,10 @@ import io.millrace.model.TopicPartition;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.TableOpened;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**

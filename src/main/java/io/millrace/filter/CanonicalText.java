@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The text of a condition in one fixed spelling, which is the same on every node. Resume tokens hold
- * its digest, so a change of the spelling resets the tables that continue from them.
+ * The text of a condition in one fixed spelling, which is the same on every node. Resume tokens
+ * hold its digest, so a change of the spelling resets the tables that continue from them.
  */
 final class CanonicalText {
   private CanonicalText() {}

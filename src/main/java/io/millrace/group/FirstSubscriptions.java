@@ -3,6 +3,7 @@ package io.millrace.group;
 import io.millrace.group.GroupRecord.FirstSubscription;
 import io.millrace.group.GroupRecord.FirstSubscriptionStored;
 import io.millrace.group.GroupRecord.Subscribed;
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The first subscription of each group to each topic and pattern. It tells the partitions and
@@ -65,10 +67,24 @@ final class FirstSubscriptions {
     return first != null && topic.createdVersion() > first.imageVersion();
   }
 
+  /** True if the group has seen another topic of this name, which must have been deleted. */
+  boolean isReplaced(String groupId, TopicImage topic) {
+    return hasSeenName(groupId, topic) && to(groupId, topic).isEmpty();
+  }
+
+  private boolean hasSeenName(String groupId, TopicImage topic) {
+    FirstSubscription first = of(groupId).get(nameOf(topic));
+    return first != null && first.partitionCount() > 0;
+  }
+
+  Set<String> groupIds() {
+    return byGroup.keySet();
+  }
+
   /**
    * The records for the parts of a subscription that are new.
    *
-   * @param isAwaited the test for topics that need no record
+   * @param isAwaited the test for topics that the group reads from offset 0
    */
   List<FirstSubscriptionStored> changes(
       GroupBatch batch, FindOrigins request, Predicate<TopicImage> isAwaited) {
@@ -113,7 +129,34 @@ final class FirstSubscriptions {
         }
       }
     }
+    if (batch.image().supports(Feature.FIRST_DELIVERIES)) {
+      Stream.concat(
+              request.topics().stream()
+                  .flatMap(name -> batch.image().topic(new TopicName(name)).stream()),
+              begun.stream().flatMap(id -> batch.image().topic(id).stream()))
+          .filter(topic -> isAwaited.test(topic) && !hasSeenName(groupId, topic))
+          .map(topic -> onArrival(batch, groupId, topic))
+          .distinct()
+          .forEach(records::add);
+    }
     return records;
+  }
+
+  /**
+   * The record of an awaited topic that has come. It stays awaited, and its deletion is noticed.
+   */
+  private static FirstSubscriptionStored onArrival(
+      GroupBatch batch, String groupId, TopicImage topic) {
+    return new FirstSubscriptionStored(
+        groupId,
+        nameOf(topic),
+        new FirstSubscription(
+            topic.createdVersion() - 1,
+            batch.stampMs(),
+            Optional.of(topic.id()),
+            topic.partitions().size(),
+            List.of(),
+            batch.stampMs()));
   }
 
   private static List<Long> endsOf(TopicImage topic, FirstSubscription first, FindOrigins request) {
@@ -137,7 +180,13 @@ final class FirstSubscriptions {
                       && batch.image().topic(new TopicName(to.name())).isPresent();
               if (first.topicId().filter(batch.image().deletedTopics()::contains).isPresent()) {
                 FirstSubscription missing =
-                    new FirstSubscription(first.imageVersion(), batch.stampMs());
+                    new FirstSubscription(
+                        first.imageVersion(),
+                        batch.stampMs(),
+                        Optional.empty(),
+                        first.partitionCount(),
+                        List.of(),
+                        -1);
                 batch.append(new FirstSubscriptionStored(groupId, to, missing));
               } else if (!isAwaited
                   && !first.isBegun()

@@ -27,9 +27,11 @@ final class GroupAges {
   private final Offsets offsets;
   private final Map<String, GroupAge> byGroup = new HashMap<>();
   private final FirstSubscriptions subscriptions;
+  private final FirstDeliveries deliveries;
   private long sizeBytes;
 
-  GroupAges(Offsets offsets, FirstSubscriptions subscriptions) {
+  GroupAges(Offsets offsets, FirstSubscriptions subscriptions, FirstDeliveries deliveries) {
+    this.deliveries = deliveries;
     this.offsets = offsets;
     this.subscriptions = subscriptions;
   }
@@ -129,6 +131,11 @@ final class GroupAges {
   /** Deletes what a group remembers of topics that have been missing or unread for so long. */
   void expireMissingTopics(GroupBatch batch, String groupId, long retentionMs) {
     subscriptions.expire(batch, groupId, retentionMs);
+    boolean hasCommits = offsets.hasAny(groupId);
+    deliveries.delete(
+        batch,
+        groupId,
+        each -> hasCommits || batch.image().deletedTopics().contains(each.topicId()));
   }
 
   /** Starts or ends the retention of the age of a group that has neither members nor offsets. */
@@ -143,6 +150,7 @@ final class GroupAges {
 
   void delete(GroupBatch batch, String groupId) {
     subscriptions.deleteAll(batch, groupId);
+    deliveries.delete(batch, groupId, each -> true);
     if (has(groupId)) {
       batch.append(new GroupAgeStored(groupId, null));
     }

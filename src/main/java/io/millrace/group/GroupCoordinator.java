@@ -32,7 +32,8 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   private final Groups groups = new Groups();
   private final Offsets offsets = new Offsets();
   private final FirstSubscriptions subscriptions = new FirstSubscriptions();
-  private final GroupAges ages = new GroupAges(offsets, subscriptions);
+  private final FirstDeliveries deliveries = new FirstDeliveries();
+  private final GroupAges ages = new GroupAges(offsets, subscriptions, deliveries);
   private final PartitionOrigins origins;
   private final ClassicRequests classicRequests;
   private final ConsumerRequests consumerRequests;
@@ -62,11 +63,11 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     this.growth = new GroupGrowth(groups, offsets, parts.memory());
     this.offsetRequests = new OffsetRequests(groups, offsets, ages, context.config(), growth);
     this.shareRequests = new ShareRequests(groups, offsets, ages, context, growth);
-    this.origins = new PartitionOrigins(groups, offsets, ages, subscriptions, growth);
+    this.origins = new PartitionOrigins(groups, offsets, ages, subscriptions, deliveries, growth);
     this.offsetFetches = new OffsetFetches(groups, offsets, origins);
     this.transactionalCommits = new TransactionalCommits(offsetRequests, producers);
     this.expiry = new OffsetExpiry(groups, offsets, ages, context);
-    this.reports = new GroupReports(groups, offsets);
+    this.reports = new GroupReports(groups, offsets, subscriptions);
     this.account = parts.memory().open(StateMemory.Kind.GROUPS);
   }
 
@@ -95,6 +96,8 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
       batch.reply(requestId, origins.findAdded(batch.image(), find));
     } else if (request instanceof GroupRequest.FindOrigins find) {
       batch.reply(requestId, origins.find(batch, find));
+    } else if (request instanceof GroupRequest.NoteDeliveries note) {
+      batch.reply(requestId, origins.note(batch, note));
     } else if (request instanceof GroupRequest.DeleteOffsets delete) {
       offsetRequests.delete(batch, requestId, delete);
     } else if (request instanceof GroupRequest.DeleteGroup delete) {
@@ -224,6 +227,9 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     } else if (record instanceof GroupRecord.FirstSubscriptionStored first) {
       subscriptions.replay(first);
       return;
+    } else if (record instanceof GroupRecord.FirstDeliveryStored first) {
+      deliveries.replay(first);
+      return;
     }
     groups.onChanged(record.groupId());
     if (record instanceof GroupRecord.ClassicGroupStored stored) {
@@ -281,7 +287,11 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   @Override
   public void countMemory() {
     account.set(
-        groups.sizeBytes() + offsets.sizeBytes() + ages.sizeBytes() + subscriptions.sizeBytes());
+        groups.sizeBytes()
+            + offsets.sizeBytes()
+            + ages.sizeBytes()
+            + subscriptions.sizeBytes()
+            + deliveries.sizeBytes());
   }
 
   @Override

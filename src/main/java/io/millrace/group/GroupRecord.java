@@ -55,6 +55,14 @@ public sealed interface GroupRecord {
   record FirstSubscriptionStored(String groupId, Subscribed to, @Nullable FirstSubscription value)
       implements GroupRecord {}
 
+  /**
+   * The first delivery to a group without commits, in a partition that it starts at offset 0.
+   *
+   * @param value its time in milliseconds since 1970
+   */
+  record FirstDeliveryStored(String groupId, PartitionId partition, @Nullable Long value)
+      implements GroupRecord {}
+
   /** The name of a topic, or a pattern. */
   record Subscribed(String name, boolean isPattern) {}
 
@@ -64,6 +72,7 @@ public sealed interface GroupRecord {
    * @param imageVersion a topic that was created in a later image did not exist then
    * @param sinceMs the time of the subscription; without a topic, since when that is missing
    * @param topicId empty for a pattern, and for a topic that was missing or has been deleted
+   * @param partitionCount 0 unless the group has seen a topic of that name
    * @param endOffsets of each partition then, or -1; empty if none is known
    * @param begunMs when a reader first began one of the partitions; -1 before that
    */

@@ -1,5 +1,6 @@
 package io.millrace.group;
 
+import io.millrace.group.GroupRecord.FirstDeliveryStored;
 import io.millrace.group.GroupRecord.FirstSubscription;
 import io.millrace.group.GroupRecord.FirstSubscriptionStored;
 import io.millrace.model.ErrorCode;
@@ -17,6 +18,7 @@ import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest.FindAddedPartitions;
 import io.millrace.model.group.GroupRequest.FindOrigins;
+import io.millrace.model.group.GroupRequest.NoteDeliveries;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.TopicSplits;
@@ -33,8 +35,9 @@ import java.util.stream.IntStream;
  */
 final class PartitionOrigins {
   /**
-   * The time in which the members of a new group start at the same ends. It outlasts their first
-   * rebalances, and the session of one that crashes before its first commit.
+   * The time for which a group without any commit keeps a stored start that it has used. It
+   * outlasts its first rebalances, and the session of a member that crashes before its first
+   * commit.
    */
   private static final long FIRST_RUN_MS = 60_000;
 
@@ -42,6 +45,7 @@ final class PartitionOrigins {
   private final Offsets offsets;
   private final GroupAges ages;
   private final FirstSubscriptions subscriptions;
+  private final FirstDeliveries deliveries;
   private final GroupGrowth growth;
 
   PartitionOrigins(
@@ -49,11 +53,13 @@ final class PartitionOrigins {
       Offsets offsets,
       GroupAges ages,
       FirstSubscriptions subscriptions,
+      FirstDeliveries deliveries,
       GroupGrowth growth) {
     this.groups = groups;
     this.offsets = offsets;
     this.ages = ages;
     this.subscriptions = subscriptions;
+    this.deliveries = deliveries;
     this.growth = growth;
   }
 
@@ -113,20 +119,61 @@ final class PartitionOrigins {
       if (topic == null) {
         return GroupReply.Origins.refused(GroupError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
       }
-      FirstSubscription first = subscriptions.to(groupId, topic).orElse(null);
-      List<Long> ends = first == null ? List.of() : first.endOffsets();
-      found.add(
-          new GroupReply.PartitionOrigin(
-              past.originOf(topic, partition.partition()),
-              offsets.find(groupId, partition) != null,
-              partition.partition() < ends.size() ? ends.get(partition.partition()) : -1,
-              first != null
-                  && (!first.isBegun() || batch.stampMs() - first.begunMs() < FIRST_RUN_MS)));
+      found.add(describe(batch, past, topic, partition));
     }
-    store(batch, request, past);
+    GroupError unstored = store(batch, request, past);
+    // A reader that begins partitions has been accepted, and can go on.
+    if (unstored.isError() && request.partitions().isEmpty()) {
+      return GroupReply.Origins.refused(new GroupError(ErrorCode.THROTTLED, unstored.reason()));
+    }
     boolean wantsEnds = request.partitions().isEmpty() && request.ends().isEmpty();
     return new GroupReply.Origins(
         GroupError.NONE, found, wantsEnds ? withoutEnds(image, request, past) : List.of());
+  }
+
+  /**
+   * A group with a commit anywhere keeps each stored start until that partition has one. Any other
+   * group may never commit, and keeps it only for its first run.
+   */
+  private GroupReply.PartitionOrigin describe(
+      GroupBatch batch, Past past, TopicImage topic, PartitionId partition) {
+    String groupId = past.groupId;
+    Origin origin = past.originOf(topic, partition.partition());
+    if (origin == Origin.AWAITED_TOPIC
+        && subscriptions.isReplaced(groupId, topic)
+        && batch.image().supports(Feature.FIRST_DELIVERIES)) {
+      origin = Origin.REPLACED_TOPIC;
+    }
+    FirstSubscription first = subscriptions.to(groupId, topic).orElse(null);
+    Long deliveredMs = deliveries.find(groupId, partition);
+    long start = -1;
+    long usedMs = -1;
+    if (first != null && partition.partition() < first.endOffsets().size()) {
+      start = first.endOffsets().get(partition.partition());
+      usedMs = first.begunMs();
+    } else if (deliveredMs != null) {
+      start = 0;
+      usedMs = deliveredMs;
+    }
+    boolean isKept =
+        offsets.hasAny(groupId) || usedMs < 0 || batch.stampMs() - usedMs < FIRST_RUN_MS;
+    return new GroupReply.PartitionOrigin(
+        origin, offsets.find(groupId, partition) != null, start, isKept);
+  }
+
+  /** Stores the first deliveries of a group without commits. */
+  GroupReply.Done note(GroupBatch batch, NoteDeliveries request) {
+    String groupId = request.groupId();
+    if (offsets.hasAny(groupId) || !ages.has(groupId)) {
+      return new GroupReply.Done(GroupError.NONE);
+    }
+    List<PartitionId> first =
+        request.partitions().stream().filter(id -> deliveries.find(groupId, id) == null).toList();
+    GroupError error = growth.check(groupId, first.size() * GroupSizes.ENTRY_BYTES);
+    if (!error.isError()) {
+      first.forEach(id -> batch.append(new FirstDeliveryStored(groupId, id, batch.stampMs())));
+    }
+    return new GroupReply.Done(error);
   }
 
   /** The partitions in which a member would start at the end. */
@@ -145,15 +192,17 @@ final class PartitionOrigins {
         .toList();
   }
 
-  /** Without memory nothing is stored: a reader that the coordinator has accepted can go on. */
-  private void store(GroupBatch batch, FindOrigins request, Past past) {
+  /** Stores what is new in a subscription, or returns why there is no memory for it. */
+  private GroupError store(GroupBatch batch, FindOrigins request, Past past) {
     String groupId = request.groupId();
     List<FirstSubscriptionStored> records = subscriptions.changes(batch, request, past::isAwaited);
     long bytes = records.stream().mapToLong(each -> GroupSizes.of(each.to(), each.value())).sum();
-    if (!growth.check(groupId, bytes).isError()) {
+    GroupError error = growth.check(groupId, bytes);
+    if (!error.isError()) {
       ages.onUse(batch, groupId, request.imageVersion());
       records.forEach(batch::append);
     }
+    return error;
   }
 
   /** The answer to a node before {@link Feature#FIRST_SUBSCRIPTIONS}: all that are not old. */

@@ -145,6 +145,8 @@ public enum Feature {
   IDLE_FETCHES(14),
   /** Groups and queues store their first subscription to each topic, also a refused one. */
   FIRST_SUBSCRIPTIONS(14),
+  /** Groups store their first deliveries, and tell a replaced topic from one that they awaited. */
+  FIRST_DELIVERIES(15),
   /** The first write with a message id gives its topic a window, which does not block a split. */
   AUTOMATIC_ID_WINDOW(15);
 

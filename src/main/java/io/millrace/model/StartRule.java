@@ -5,8 +5,9 @@ package io.millrace.model;
  * gather the facts, and this class decides. {@code docs/start/concepts.md} has the same table.
  *
  * <p>A reader gets every record that was written after it first asked for the topic, or a gap that
- * names it. Of a topic that is newer than the reader it gets all, unless it names a timestamp or a
- * count. It gets other records only if it has asked for them.
+ * names it. Of a topic that is created later it gets all. So it does of one that is only newer than
+ * the reader, unless it names a timestamp or a count. It gets other records only if it has asked
+ * for them.
  */
 public final class StartRule {
   private StartRule() {}
@@ -31,8 +32,10 @@ public final class StartRule {
     OLD,
     /** Its topic is newer than the reader, and existed when the reader first named it. */
     NEWER_TOPIC,
-    /** Its topic was created, or created again, after the reader first named or matched it. */
+    /** Its topic was created after the reader first named or matched it. */
     AWAITED_TOPIC,
+    /** The same, and the reader is known to have seen an earlier topic of that name. */
+    REPLACED_TOPIC,
     /** It was added, or split off, after the reader first subscribed to its topic. */
     ADDED;
 
@@ -72,7 +75,7 @@ public final class StartRule {
     boolean isNew =
         switch (origin) {
           case ADDED -> true;
-          case AWAITED_TOPIC -> asked != Asked.POLICY;
+          case AWAITED_TOPIC, REPLACED_TOPIC -> asked != Asked.POLICY;
           case NEWER_TOPIC -> asked == Asked.END;
           case OLD -> false;
         };

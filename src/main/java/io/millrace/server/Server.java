@@ -125,6 +125,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final List<EndpointStep<KafkaEndpoint>> kafka;
   private final EndpointStep<HttpEndpoint> schemaRegistry;
   private final LatestSchemas schemas = new LatestSchemas();
+  private final TimeSource coordinatorTime;
   private final EventLog events = new EventLog(TimeSource.SYSTEM);
   private final RebalanceLog rebalances = new RebalanceLog(TimeSource.SYSTEM);
   private final Readers readers = new Readers();
@@ -139,7 +140,9 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
       SettingValues settings,
       Map<String, String> origins,
       ListedUsers users,
-      Function<Path, Disk> volumes) {
+      Function<Path, Disk> volumes,
+      TimeSource coordinatorTime) {
+    this.coordinatorTime = coordinatorTime;
     this.origins = origins;
     this.settings = settings;
     MemoryPlan plan = MemoryPlan.ofProcess(settings, PlatformDependent.maxDirectMemory());
@@ -255,7 +258,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         shards.admissions(),
         metadata.latest(),
         settings,
-        TimeSource.SYSTEM,
+        coordinatorTime,
         loops.metrics());
   }
 
@@ -277,7 +280,11 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     Preloading.begin(configuration.settings());
     Server server =
         new Server(
-            configuration.settings(), configuration.origins(), configuration.users(), NioDisk::at);
+            configuration.settings(),
+            configuration.origins(),
+            configuration.users(),
+            NioDisk::at,
+            TimeSource.SYSTEM);
     ConsoleLogging.useQueue();
     Runtime.getRuntime().addShutdownHook(new Thread(ConsoleLogging::flush, "flush-log"));
     try {
@@ -299,15 +306,16 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   }
 
   static Server open(SettingValues settings, Map<String, String> origins, ListedUsers users) {
-    return open(settings, origins, users, NioDisk::at);
+    return open(settings, origins, users, NioDisk::at, TimeSource.SYSTEM);
   }
 
   static Server open(
       SettingValues settings,
       Map<String, String> origins,
       ListedUsers users,
-      Function<Path, Disk> volumes) {
-    Server server = new Server(settings, origins, users, volumes);
+      Function<Path, Disk> volumes,
+      TimeSource coordinatorTime) {
+    Server server = new Server(settings, origins, users, volumes, coordinatorTime);
     server.startParts();
     server.toReady();
     return server;

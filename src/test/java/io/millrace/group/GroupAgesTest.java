@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StartRule.Origin;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -11,11 +12,13 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupRequest.ConsumerHeartbeat;
+import io.millrace.model.group.GroupState;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -219,6 +222,103 @@ class GroupAgesTest {
     assertThat(driver.keyCount()).isEqualTo(keys);
     create(LATER);
     assertThat(subscribe("", LATER)).containsExactly(Origin.NEWER_TOPIC);
+  }
+
+  private GroupReply.PartitionOrigin originOf(TopicName name) {
+    ClusterImage image = driver.image();
+    return driver
+        .ask(
+            new GroupRequest.FindOrigins("g", image.version(), List.of(name.value()), "")
+                .of(List.of(firstOf(name))))
+        .partitions()
+        .get(0);
+  }
+
+  private PartitionId firstOf(TopicName name) {
+    return driver.image().topic(name).orElseThrow().partitionId(0);
+  }
+
+  private void awaitTopic() {
+    driver.changeImage(driver.image().withMetadataVersion(Feature.FIRST_DELIVERIES.version()));
+    subscribe("", LATER);
+    create(LATER);
+  }
+
+  @Test
+  void shouldEndTheStartAtZeroAMinuteAfterTheFirstDeliveryUnlessTheGroupHasACommit() {
+    // given a member that has waited for a day
+    awaitTopic();
+    assertThat(originOf(LATER).origin()).isEqualTo(Origin.AWAITED_TOPIC);
+    driver.advance(DAY_MS);
+
+    // when
+    driver.ask(new GroupRequest.NoteDeliveries("g", List.of(firstOf(LATER))));
+    driver.advance(59_000);
+    driver.ask(new GroupRequest.NoteDeliveries("g", List.of(firstOf(LATER))));
+    driver.reload();
+
+    // then
+    assertThat(originOf(LATER).hasStartExpired()).isFalse();
+    driver.advance(2_000);
+    assertThat(originOf(LATER).hasStartExpired()).isTrue();
+    driver.commit("g", 0, 1);
+    assertThat(originOf(LATER).hasStartExpired()).isFalse();
+  }
+
+  @Test
+  void shouldKeepNoDeliveryOfADeletedGroup() {
+    // given
+    awaitTopic();
+    driver.ask(new GroupRequest.NoteDeliveries("g", List.of(firstOf(LATER))));
+
+    // when
+    driver.ask(new GroupRequest.DeleteGroup("g"));
+
+    // then
+    assertThat(driver.keyCount()).isZero();
+  }
+
+  @Test
+  void shouldTellAReplacedTopicFromAnAwaitedOne() {
+    // given
+    awaitTopic();
+    assertThat(originOf(LATER).origin()).isEqualTo(Origin.AWAITED_TOPIC);
+    assertThat(originOf(LATER).origin()).isEqualTo(Origin.AWAITED_TOPIC);
+
+    // when
+    driver.deleteTopic(LATER);
+    driver.advance(DAY_MS);
+    create(LATER);
+
+    // then
+    assertThat(originOf(LATER).origin()).isEqualTo(Origin.REPLACED_TOPIC);
+    assertThat(originOf(LATER).origin()).isEqualTo(Origin.REPLACED_TOPIC);
+  }
+
+  @Test
+  void shouldDescribeAGroupWhoseOnlyAttemptWasRefused() {
+    // when
+    subscribe("", LATER);
+
+    // then
+    assertThat(driver.ask(new GroupRequest.Describe("g")).state()).isEqualTo(GroupState.EMPTY);
+    assertThat(driver.coordinator().list(Set.of(), Set.of()))
+        .extracting(GroupReply.Listed::groupId)
+        .containsExactly("g");
+  }
+
+  @Test
+  void shouldRefuseAnAttemptThatItCannotStoreWithARetriableError() {
+    // given
+    CoordinatorDriver full = new CoordinatorDriver(Map.of("state.memory.bytes", "100"));
+
+    // when
+    GroupReply.Origins reply =
+        full.ask(new GroupRequest.FindOrigins("g", full.image().version(), List.of("later"), ""));
+
+    // then
+    assertThat(reply.error().code()).isEqualTo(ErrorCode.THROTTLED);
+    assertThat(reply.error().reason()).contains("state.memory.bytes");
   }
 
   @Test

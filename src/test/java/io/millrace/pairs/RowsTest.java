@@ -51,6 +51,7 @@ class RowsTest {
               Feature.SPLITS,
               Feature.NEW_TOPICS,
               Feature.FIRST_SUBSCRIPTIONS,
+              Feature.FIRST_DELIVERIES,
               Feature.AUTOMATIC_ID_WINDOW,
               Feature.STORED_LOCKS,
               Feature.SIEVES,

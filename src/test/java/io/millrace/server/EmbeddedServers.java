@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Disk;
 import io.millrace.log.NioDisk;
+import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,14 +17,16 @@ public final class EmbeddedServers {
   private EmbeddedServers() {}
 
   public static Server open(SettingValues settings) {
-    return open(settings, NioDisk::at);
+    return open(settings, NioDisk::at, TimeSource.SYSTEM);
   }
 
-  /** Starts a node on the disk that is given for its data directory. */
-  public static Server open(SettingValues settings, Function<Path, Disk> disks) {
+  /**
+   * Starts a node on the disk that is given for its data directory, with its coordinators' clock.
+   */
+  public static Server open(SettingValues settings, Function<Path, Disk> disks, TimeSource time) {
     List<String> problems = new ArrayList<>();
     ListedUsers users = ListedUsers.of(Map.of(), settings, problems);
     assertThat(problems).isEmpty();
-    return Server.open(settings, Map.of(), users, disks);
+    return Server.open(settings, Map.of(), users, disks, time);
   }
 }

@@ -192,6 +192,59 @@ class FiltersIT {
     assertThat(valuesOfEvents(again)).containsExactly((String) null);
   }
 
+  private static List<String> events(String path, String authorization) throws Exception {
+    return lines(get(path, authorization, "Accept", EVENTS));
+  }
+
+  private static List<String> ids(List<String> lines) {
+    return lines.stream()
+        .filter(line -> line.startsWith("id: "))
+        .map(id -> id.substring(4))
+        .toList();
+  }
+
+  @Test
+  void shouldResetATableThatResumesWithAnotherCondition() throws Exception {
+    // given
+    broker.post(
+        "/v1/topics/watched", "{\"partitions\":1,\"settings\":{\"key.index.enable\":\"true\"}}");
+    write("watched", "", "a", "b", "c");
+    String path = "/v1/topics/watched?";
+    String own = broker.authorization();
+    List<String> tokens = ids(events(path + "from=table&" + where("key IN ('k0', 'k2')"), own));
+    String resumed = path + "from=table:" + tokens.get(tokens.size() - 1) + "&";
+
+    // when
+    List<String> same = events(resumed + where("key in ('k2','k0')"), own);
+    List<String> other = events(resumed + where("key IN ('k0', 'k1')"), own);
+    List<String> limited = events(resumed + where("key IN ('k0', 'k2')"), bearer("key = 'k2'"));
+    String beforeGap = path + "from=table:" + ids(other).get(0) + "&";
+
+    // then
+    assertThat(same).noneMatch(line -> line.contains("\"gap\"") || line.contains("\"records\""));
+    assertThat(valuesOfEvents(other)).containsExactly("a", "b");
+    assertThat(valuesOfEvents(limited)).containsExactly("c");
+    assertThat(List.of(other, limited, events(beforeGap + where("key IN ('k0', 'k1')"), own)))
+        .allMatch(lines -> lines.toString().contains("\"cause\":\"reset\""));
+  }
+
+  @Test
+  void shouldContinueASnapshotWithEitherStart() throws Exception {
+    // given
+    broker.post(
+        "/v1/topics/loading", "{\"partitions\":1,\"settings\":{\"key.index.enable\":\"true\"}}");
+    write("loading", "", "old", "b");
+    write("loading", "", "a");
+    String path = "/v1/topics/loading?from=";
+    String first = ids(events(path + "table", broker.authorization())).get(0);
+
+    // when // then
+    for (String start : List.of("table:", "resume:")) {
+      assertThat(valuesOfEvents(events(path + start + first, broker.authorization())))
+          .containsExactly("b", "a");
+    }
+  }
+
   @Test
   void shouldRefuseABadQueryBeforeAStreamBegins() throws Exception {
     for (String route : List.of("/records?", "/find?", "?")) {

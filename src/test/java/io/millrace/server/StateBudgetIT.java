@@ -120,6 +120,8 @@ class StateBudgetIT {
               () -> kafka.createTopics(List.of(new NewTopic("c", 1, (short) 1))).all().get())
           .hasCauseInstanceOf(PolicyViolationException.class)
           .hasMessageContaining("state.memory.bytes");
+      assertThat(ask("POST", "/v1/queues/q/take", "{'topics':['later']}"))
+          .contains("THROTTLED", "state.memory.bytes");
       try (BlockingConsumer member =
           BlockingConsumer.open(bootstrap(Listener.TCP, "group.id", "g"))) {
         assertThatThrownBy(

@@ -3,6 +3,7 @@ package io.millrace.testing;
 import io.millrace.endpoint.Listener;
 import io.millrace.log.Disk;
 import io.millrace.log.NioDisk;
+import io.millrace.model.TimeSource;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.EmbeddedServers;
 import io.millrace.server.Server;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -40,6 +42,19 @@ public final class TestNodes implements AutoCloseable {
   private final List<Integer> ports;
   private final Map<Integer, Start> starts = new ConcurrentHashMap<>();
   private Function<Path, Disk> disks = NioDisk::at;
+  private final AtomicLong aheadMs = new AtomicLong();
+  private final TimeSource clock =
+      new TimeSource() {
+        @Override
+        public long wallClockMs() {
+          return TimeSource.SYSTEM.wallClockMs() + aheadMs.get();
+        }
+
+        @Override
+        public long monotonicNanos() {
+          return TimeSource.SYSTEM.monotonicNanos();
+        }
+      };
 
   /** Chooses the ports, and starts no node. */
   public TestNodes(Path folder, int size, IntFunction<Map<String, String>> settingsOfNode) {
@@ -52,6 +67,11 @@ public final class TestNodes implements AutoCloseable {
   /** Sets the disks of the nodes that start from now on, by their data directories. */
   public void useDisks(Function<Path, Disk> ofDirectory) {
     disks = ofDirectory;
+  }
+
+  /** Advances the wall clock of the nodes' coordinators. Sessions and deadlines do not notice. */
+  public void advanceClock(Duration time) {
+    aheadMs.addAndGet(time.toMillis());
   }
 
   /** Starts so many nodes, and waits until all are ready. */
@@ -141,7 +161,7 @@ public final class TestNodes implements AutoCloseable {
     Runnable open =
         () -> {
           try {
-            server.complete(EmbeddedServers.open(BrokerSettings.of(settings), disks));
+            server.complete(EmbeddedServers.open(BrokerSettings.of(settings), disks, clock));
           } catch (RuntimeException | Error e) {
             server.completeExceptionally(e);
           }

@@ -48,6 +48,8 @@ public final class GroupRequestSize {
     } else if (request instanceof GroupRequest.FindOrigins find) {
       size += OBJECT_BYTES * (find.topics().size() + find.partitions().size() + find.ends().size());
       size += find.pattern().length();
+    } else if (request instanceof GroupRequest.NoteDeliveries note) {
+      size += OBJECT_BYTES * note.partitions().size();
     } else if (request instanceof GroupRequest.DeleteOffsets delete) {
       size += OBJECT_BYTES * delete.partitions().size();
     }

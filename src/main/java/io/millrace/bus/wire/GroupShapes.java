@@ -36,7 +36,8 @@ final class GroupShapes {
               GroupRequest.ResetShareOffsets.class,
               GroupRequest.DeleteShareOffsets.class,
               GroupRequest.FindAddedPartitions.class,
-              GroupRequest.FindOrigins.class));
+              GroupRequest.FindOrigins.class,
+              GroupRequest.NoteDeliveries.class));
   static final RecordShape REPLIES =
       ShapeFactory.body(
           GroupReply.class,

@@ -43,6 +43,7 @@ public final class GroupAccess {
           Map.entry(GroupRequest.FetchOffsets.class, Operation.DESCRIBE),
           Map.entry(GroupRequest.FindAddedPartitions.class, Operation.DESCRIBE),
           Map.entry(GroupRequest.FindOrigins.class, Operation.READ),
+          Map.entry(GroupRequest.NoteDeliveries.class, Operation.READ),
           Map.entry(GroupRequest.Describe.class, Operation.DESCRIBE),
           Map.entry(GroupRequest.DescribeStreams.class, Operation.DESCRIBE),
           Map.entry(GroupRequest.DeleteOffsets.class, Operation.DELETE),

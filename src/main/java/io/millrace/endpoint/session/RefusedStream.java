@@ -22,7 +22,7 @@ public final class RefusedStream implements OpenStream {
   /**
    * Creates a stream, or one that fails at its start if a topic is missing.
    *
-   * @param storeAttempt its outcome does not change the refusal
+   * @param storeAttempt see {@link #refuse}
    */
   public static OpenStream unless(
       SessionLoop loop, Supplier<OpenStream> create, Supplier<Future<?>> storeAttempt) {
@@ -34,7 +34,9 @@ public final class RefusedStream implements OpenStream {
   }
 
   /**
-   * Fails with the refusal of a missing topic, once the attempt is stored.
+   * Fails with the refusal of a missing topic, once the attempt is stored. If it cannot be stored
+   * now, this fails with THROTTLED: a reader that gave up would later skip the topic's first
+   * records.
    *
    * @throws StreamException any other refusal
    */
@@ -44,7 +46,23 @@ public final class RefusedStream implements OpenStream {
         || !loop.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
       throw refusal;
     }
-    return storeAttempt.get().transform(stored -> Future.failedFuture(refusal));
+    return storeAttempt
+        .get()
+        .transform(
+            stored ->
+                Future.failedFuture(
+                    stored.failed()
+                        ? unstored(refusal, StreamException.of(stored.cause()))
+                        : refusal));
+  }
+
+  private static StreamException unstored(StreamException refusal, StreamException why) {
+    return why.retriable() && why.code() != refusal.code()
+        ? new StreamException(
+            ErrorCode.THROTTLED,
+            "%s, and this attempt cannot be stored now: %s"
+                .formatted(refusal.getMessage(), why.getMessage()))
+        : refusal;
   }
 
   @Override

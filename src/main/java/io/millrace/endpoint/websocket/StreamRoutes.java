@@ -203,7 +203,8 @@ public final class StreamRoutes implements HttpRoutes {
         throw refusal;
       }
       // A page cannot see the status of a WebSocket's response, and would try again for ever.
-      upgrade(context, access, (session, transport) -> session.refuseUrl(StreamUrl.STREAM_ID, refusal));
+      upgrade(
+          context, access, (session, transport) -> session.refuseUrl(StreamUrl.STREAM_ID, refusal));
     }
   }
 

@@ -8,6 +8,7 @@ import io.millrace.group.GroupRecord.ClassicGroupStored;
 import io.millrace.group.GroupRecord.ConsumerGroupEpoch;
 import io.millrace.group.GroupRecord.ConsumerMemberStored;
 import io.millrace.group.GroupRecord.CurrentAssignmentStored;
+import io.millrace.group.GroupRecord.FirstDeliveryStored;
 import io.millrace.group.GroupRecord.FirstSubscriptionStored;
 import io.millrace.group.GroupRecord.OffsetCommitted;
 import io.millrace.group.GroupRecord.StreamsGroupStored;
@@ -22,6 +23,7 @@ import io.millrace.group.record.StoredClassicGroup;
 import io.millrace.group.record.StoredConsumerGroup;
 import io.millrace.group.record.StoredConsumerMember;
 import io.millrace.group.record.StoredCurrentAssignment;
+import io.millrace.group.record.StoredFirstDelivery;
 import io.millrace.group.record.StoredFirstSubscription;
 import io.millrace.group.record.StoredGroupAge;
 import io.millrace.group.record.StoredOffset;
@@ -45,7 +47,7 @@ import java.util.Optional;
  */
 public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
   static final ReleasedSchemas RELEASED =
-      new ReleasedSchemas("group-schemas", List.of("v1", "v2", "v3", "v4", "v5", "v6"));
+      new ReleasedSchemas("group-schemas", List.of("v1", "v2", "v3", "v4", "v5", "v6", "v7"));
 
   static final List<RecordKind<? extends GroupRecord, ?, ?, ?>> KINDS =
       List.of(
@@ -54,7 +56,7 @@ public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
               OffsetCommitted.class,
               OffsetKey::new,
               StoredOffset::new,
-              GroupRecordCodec::offsetKey,
+              record -> offsetKey(record.groupId(), record.partition()),
               OffsetCommitted::value,
               ValueEncoding::offset,
               ValueDecoding::offset,
@@ -219,16 +221,25 @@ public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
                   new FirstSubscriptionStored(
                       key.getGroupId(),
                       new GroupRecord.Subscribed(key.getName(), key.getIsPattern()),
-                      value)));
+                      value)),
+          new RecordKind<>(
+              (short) 15,
+              FirstDeliveryStored.class,
+              OffsetKey::new,
+              StoredFirstDelivery::new,
+              record -> offsetKey(record.groupId(), record.partition()),
+              FirstDeliveryStored::value,
+              StoredFirstDelivery::new,
+              StoredFirstDelivery::getAtMs,
+              (key, atMs) -> new FirstDeliveryStored(key.getGroupId(), partition(key), atMs)));
 
   public GroupRecordCodec() {
     super(KINDS, RELEASED);
   }
 
-  private static OffsetKey offsetKey(OffsetCommitted record) {
-    PartitionId partition = record.partition();
+  private static OffsetKey offsetKey(String groupId, PartitionId partition) {
     return new OffsetKey(
-        record.groupId(),
+        groupId,
         partition.topicId().mostSignificantBits(),
         partition.topicId().leastSignificantBits(),
         partition.partition());

@@ -160,13 +160,19 @@ public sealed interface GroupReply {
    * A group's past in one partition.
    *
    * @param isCommitted false also for the offset 0 that is assumed in the child of a split
-   * @param firstEndOffset its end at the first subscription; -1 if that is unknown
-   * @param isFirstRun whether the group has only just begun to read the topic, if at all
+   * @param firstEndOffset its stored start: its end at the first subscription, or 0 in a new
+   *     partition of which a member has got records; -1 if there is none
+   * @param isStartKept whether a member still begins at that start
    */
   record PartitionOrigin(
-      StartRule.Origin origin, boolean isCommitted, long firstEndOffset, boolean isFirstRun) {
+      StartRule.Origin origin, boolean isCommitted, long firstEndOffset, boolean isStartKept) {
     public PartitionOrigin(StartRule.Origin origin) {
       this(origin, false, -1, false);
+    }
+
+    /** Whether a member starts where it asks, although the partition may be new to its group. */
+    public boolean hasStartExpired() {
+      return firstEndOffset >= 0 && !isStartKept;
     }
   }
 

@@ -268,6 +268,10 @@ public sealed interface GroupRequest<R extends GroupReply> {
     }
   }
 
+  /** Tells that a member has got records of partitions that are new to its group. */
+  record NoteDeliveries(String groupId, List<PartitionId> partitions)
+      implements GroupRequest<GroupReply.Done> {}
+
   /** Deletes committed offsets of topics that no member is subscribed to (KIP-496). */
   record DeleteOffsets(String groupId, List<TopicPartition> partitions)
       implements GroupRequest<GroupReply.OffsetsDeleted> {}

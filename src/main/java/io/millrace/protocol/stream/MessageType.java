@@ -1,6 +1,5 @@
 package io.millrace.protocol.stream;
 
-import io.millrace.protocol.stream.message.TableOpened;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AccessChanged;
 import io.millrace.protocol.stream.message.AccessDescribed;
@@ -200,6 +199,7 @@ import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.SwitchLink;
+import io.millrace.protocol.stream.message.TableOpened;
 import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.protocol.stream.message.TicketIssued;
 import io.millrace.protocol.stream.message.TopicChanged;
@@ -260,7 +260,7 @@ public enum MessageType {
   REGISTRY_REPLY(RegistryReply.class, 0xcf683382fececb35L),
   USE_SCHEMA_VERSION(UseSchemaVersion.class, 0x7652c94ab9164df4L),
   SCHEMA_VERSION_USED(SchemaVersionUsed.class, 0x42f0a76a5d6ebcd7L),
-  TABLE_OPENED(TableOpened.class, 0x0L),
+  TABLE_OPENED(TableOpened.class, 0x7df5db17877b3fdaL),
   PARTITION_ANCESTORS(PartitionAncestors.class, 0x3a57b9c20627b15fL),
   LATEST_DECODED(LatestDecoded.class, 0x312d4c7c90203103L),
   GET_HISTORY(GetHistory.class, 0x5e0aacfe8befb9a9L),

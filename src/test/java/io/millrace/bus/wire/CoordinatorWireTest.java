@@ -162,6 +162,7 @@ class CoordinatorWireTest {
             "f.*",
             List.of(new PartitionId(new TopicId(1, 2), 3)),
             Map.of(new PartitionId(new TopicId(1, 2), 0), 5L)),
+        new GroupRequest.NoteDeliveries("g", List.of(new PartitionId(new TopicId(1, 2), 3))),
         new GroupRequest.OpenShareGroup("g"),
         new GroupRequest.DescribeShareOffsets("g"),
         new GroupRequest.ResetShareOffsets("g", Map.of(SHARE_OFFSET.partition(), 1L << 40)),
@@ -195,6 +196,7 @@ class CoordinatorWireTest {
         new GroupReply.Origins(
             GroupError.NONE,
             Stream.of(StartRule.Origin.values())
+                .filter(origin -> origin != StartRule.Origin.REPLACED_TOPIC)
                 .map(origin -> new GroupReply.PartitionOrigin(origin, true, 8, true))
                 .toList(),
             List.of(new PartitionId(new TopicId(1, 2), 3))),

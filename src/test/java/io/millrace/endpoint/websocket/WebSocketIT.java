@@ -380,7 +380,15 @@ class WebSocketIT {
       assertThat(client.closeCode()).isEqualTo(4011);
     }
     for (String query :
-        List.of("?from=yesterday", "?from=-1", "?form=latest", "?from=1&from=2", "?partitions=x", "?where=key+IN", "?select=.", "?tokens=maybe")) {
+        List.of(
+            "?from=yesterday",
+            "?from=-1",
+            "?form=latest",
+            "?from=1&from=2",
+            "?partitions=x",
+            "?where=key+IN",
+            "?select=.",
+            "?tokens=maybe")) {
       try (SocketClient client = subscribe(query)) {
         assertThat(client.next("error").getString("name")).as(query).startsWith("INVALID_");
         assertThat(client.closeCode()).isEqualTo(4011);

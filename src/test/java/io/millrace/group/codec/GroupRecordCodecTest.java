@@ -89,7 +89,8 @@ class GroupRecordCodecTest {
             "000b0267",
             "000c0267026d",
             "000d0267",
-            "000e02670e666c696768747300");
+            "000e02670e666c696768747300",
+            "000f0267020406");
   }
 
   /** Or a node that is not upgraded yet could not take a group over. */
@@ -98,7 +99,7 @@ class GroupRecordCodecTest {
   void shouldWriteWhatTheFirstReleaseReadsIfItCanSayIt(GroupRecord record) {
     // given
     boolean isNew =
-        record.getClass().getSimpleName().matches("(Streams|Share|GroupAge|FirstSubscription).*")
+        record.getClass().getSimpleName().matches("(Streams|Share|GroupAge|First).*")
             || (record instanceof GroupRecord.OffsetCommitted offset
                 && offset.value().initialPartitionCount() > 0)
             || (record instanceof GroupRecord.ConsumerMemberStored member

@@ -106,7 +106,8 @@ final class GroupRecordSamples {
         new GroupRecord.ShareMemberStored("g", "m", shareMember()),
         new GroupRecord.GroupAgeStored(
             "g", new GroupRecord.GroupAge(4_711, -1, List.of(new TopicId(1, 2)))),
-        new GroupRecord.FirstSubscriptionStored("g", FLIGHTS, firstSubscription()));
+        new GroupRecord.FirstSubscriptionStored("g", FLIGHTS, firstSubscription()),
+        new GroupRecord.FirstDeliveryStored("g", new PartitionId(new TopicId(1, 2), 3), 9L));
   }
 
   private static GroupRecord.FirstSubscription firstSubscription() {
@@ -177,6 +178,7 @@ final class GroupRecordSamples {
         new GroupRecord.ShareGroupStored("g", null),
         new GroupRecord.ShareMemberStored("g", "m", null),
         new GroupRecord.GroupAgeStored("g", null),
-        new GroupRecord.FirstSubscriptionStored("g", FLIGHTS, null));
+        new GroupRecord.FirstSubscriptionStored("g", FLIGHTS, null),
+        new GroupRecord.FirstDeliveryStored("g", new PartitionId(new TopicId(1, 2), 3), null));
   }
 }

@@ -79,8 +79,13 @@ final class GroupStartResolver {
    * Start positions.
    *
    * @param committed the partitions in which the group has an offset
+   * @param fresh those without one that are new to the group, whose first records it must be told
+   *     of
    */
-  record Found(Map<PartitionId, StartPosition> positions, Set<PartitionId> committed) {
+  record Found(
+      Map<PartitionId, StartPosition> positions,
+      Set<PartitionId> committed,
+      Set<PartitionId> fresh) {
     StartPosition place(PartitionId partition) {
       return Objects.requireNonNull(
           positions.get(partition), "a start position that was requested");
@@ -172,12 +177,21 @@ final class GroupStartResolver {
     }
     Set<PartitionId> committed = new HashSet<>(pasts.keySet());
     committed.removeIf(partition -> Objects.requireNonNull(pasts.get(partition)).commit() == null);
+    Set<PartitionId> fresh = new HashSet<>();
+    if (loop.image().supports(Feature.FIRST_DELIVERIES)) {
+      pasts.forEach(
+          (id, past) -> {
+            if (past.commit() == null && past.origin() != Origin.OLD) {
+              fresh.add(id);
+            }
+          });
+    }
     StartResolver resolver = new StartResolver(stream);
     List<StreamCursor> atEnd = new ArrayList<>();
     return resolver
         .resolve(start, cursors, pasts, atEnd)
         .compose(positions -> fromFirstEnds(resolver, atEnd, origins, positions))
-        .map(positions -> new Found(positions, committed));
+        .map(positions -> new Found(positions, committed, fresh));
   }
 
   private GroupPast pastOf(
@@ -197,7 +211,7 @@ final class GroupStartResolver {
         fetched.offset() < 0 || isAssumed
             ? null
             : new ResumeToken.Position(partition, fetched.offset(), fetched.leaderEpoch()),
-        isAdded ? Origin.ADDED : stored,
+        found != null && found.hasStartExpired() ? Origin.OLD : isAdded ? Origin.ADDED : stored,
         start instanceof StartSpec.Resume || !(isLaterTopic || mayBeReplaced(partition, stored)));
   }
 
@@ -207,17 +221,21 @@ final class GroupStartResolver {
       return false;
     }
     DeletedTopics deleted = loop.image().deletedTopics();
+    // An older coordinator cannot tell the two apart.
+    boolean isReplaced =
+        origin == Origin.REPLACED_TOPIC
+            || (origin == Origin.AWAITED_TOPIC && !loop.image().supports(Feature.FIRST_DELIVERIES));
     return own.readIn()
         .map(
             known ->
                 !known.contains(partition)
                     && known.stream().map(PartitionId::topicId).anyMatch(deleted::contains))
-        .orElse(isReconnected && origin == Origin.AWAITED_TOPIC);
+        .orElse(isReconnected && isReplaced);
   }
 
   /**
-   * Moves the starts at the end back to where the group first subscribed. After its first run they
-   * get a gap instead: a group that never commits would replay everything at each start.
+   * Moves the starts at the end back to where the group first subscribed. If that start has
+   * expired, they get a gap instead.
    */
   private Future<Map<PartitionId, StartPosition>> fromFirstEnds(
       StartResolver resolver,
@@ -234,7 +252,7 @@ final class GroupStartResolver {
         positions.computeIfPresent(
             cursor.partition(),
             (id, end) ->
-                past.isFirstRun() && first < end.offset()
+                past.isStartKept() && first < end.offset()
                     ? StartPosition.at(first)
                     : end.afterGap(first, "reset"));
       }

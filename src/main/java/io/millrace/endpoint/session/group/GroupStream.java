@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 public final class GroupStream implements StreamMember {
-  private static final int MEMBER_BYTES = 3_000;
-  private static final int ASSIGNED_BYTES = 300;
+  private static final int MEMBER_BYTES = 3_200;
+  private static final int ASSIGNED_BYTES = 350;
 
   private final RecordStream stream;
   private final StreamSession session;
@@ -50,6 +50,7 @@ public final class GroupStream implements StreamMember {
   private final GroupOptions options;
   private final GroupMembership membership;
   private final GroupStartResolver starts;
+  private final DeliveryNotices deliveries;
   private final GroupAssignment assignment;
   private final MemberPositions acknowledgements;
   private final OffsetCommitter committer;
@@ -82,6 +83,7 @@ public final class GroupStream implements StreamMember {
             new MemberRequests(loop, options, session.origin(), topics, requests.groups()),
             this);
     this.starts = new GroupStartResolver(stream, requests, options, start, topics);
+    this.deliveries = new DeliveryNotices(requests, options.group());
     this.assignment = new GroupAssignment(loop, access, starts, this);
     this.acknowledgements = new MemberPositions(options.commitsByItself());
     this.committer =
@@ -143,6 +145,9 @@ public final class GroupStream implements StreamMember {
           place.offset(),
           found.committed().contains(cursor.partition()) ? place.offset() : -1,
           place.leaderEpoch());
+      if (found.fresh().contains(cursor.partition())) {
+        deliveries.expect(cursor.partition());
+      }
     }
     try {
       stream.assign(cursors, found.positions());
@@ -174,6 +179,7 @@ public final class GroupStream implements StreamMember {
 
   private void revoke(List<StreamCursor> cursors, int deadlineMs, boolean lost) {
     stream.revoke(cursors);
+    cursors.forEach(cursor -> deliveries.forget(cursor.partition()));
     List<StreamPartition> partitions = cursors.stream().map(StreamCursor::toPartition).toList();
     session.send(new Revoked(stream.id(), partitions, deadlineMs, lost));
   }
@@ -215,6 +221,7 @@ public final class GroupStream implements StreamMember {
   /** The topic of this partition was deleted. */
   void onDeleted(StreamCursor cursor) {
     assignment.gone(cursor);
+    deliveries.forget(cursor.partition());
     forget(cursor);
   }
 
@@ -244,7 +251,13 @@ public final class GroupStream implements StreamMember {
   /** The coordinator cannot be reached at the moment; the request is retried. */
   void onUnavailable(StreamException why) {
     if (!closed) {
-      stream.sendError(why);
+      // A client takes THROTTLED for a refusal, and would subscribe again.
+      boolean isThrottled = why.code() == ErrorCode.THROTTLED;
+      stream.sendError(
+          isThrottled
+              ? new StreamException(
+                  ErrorCode.COORDINATOR_NOT_AVAILABLE, String.valueOf(why.getMessage()))
+              : why);
     }
   }
 
@@ -295,6 +308,9 @@ public final class GroupStream implements StreamMember {
   public void onDelivered(StreamCursor cursor, long records) {
     acknowledgements.delivered(
         cursor.partition(), cursor.position(), cursor.leaderEpoch(), records);
+    if (records > 0) {
+      deliveries.onDelivered(cursor.partition());
+    }
     pollTimeout.expectActivity(isActivityExpected());
   }
 

@@ -131,7 +131,8 @@ public final class StreamSubscription implements OpenStream {
         : List.of(
             List.copyOf(message.getTopics()),
             List.copyOf(message.getPartitions()),
-isolation, isTable);
+            isolation,
+            isTable);
   }
 
   /** Finds the start positions and reports them to the client; fails if they cannot be found. */

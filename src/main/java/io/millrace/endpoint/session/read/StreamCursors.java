@@ -1,6 +1,5 @@
 package io.millrace.endpoint.session.read;
 
-import org.jspecify.annotations.Nullable;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.tail.FoldableCursors;
 import io.millrace.model.ErrorCode;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cursors of one stream, one for each partition of its topics that it reads.

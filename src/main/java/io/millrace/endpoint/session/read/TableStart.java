@@ -1,9 +1,5 @@
 package io.millrace.endpoint.session.read;
 
-import io.millrace.protocol.stream.message.TableOpened;
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
-import java.util.OptionalLong;
 import io.millrace.bus.client.KeyClient;
 import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.session.SessionLoop;
@@ -21,14 +17,18 @@ import io.millrace.model.TopicName;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.TableOpened;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -137,7 +137,9 @@ public final class TableStart {
     return isOfAnother || (isLiveView() && !(from instanceof StartSpec.Earliest));
   }
 
-  /** Opens the stream, whose cursors are placed, and tells the client if it must forget its rows. */
+  /**
+   * Opens the stream, whose cursors are placed, and tells the client if it must forget its rows.
+   */
   public void open(RecordStream stream, StartSpec from) {
     boolean resets = resets(from);
     // A client that loses its connection before the gap still has its old rows.
@@ -188,13 +190,16 @@ public final class TableStart {
     if (ends.isEmpty()) {
       return Future.succeededFuture(List.of());
     }
-    return listedKeys().compose(keys -> BoundedCalls.forEach(
-        List.copyOf(ends.entrySet()),
-        PARTITIONS_AT_ONCE,
-        end ->
-            newTable(end.getKey())
-                .continueTo(end.getValue(), keys)
-                .onSuccess(table -> end.getKey().useTable(table, null))));
+    return listedKeys()
+        .compose(
+            keys ->
+                BoundedCalls.forEach(
+                    List.copyOf(ends.entrySet()),
+                    PARTITIONS_AT_ONCE,
+                    end ->
+                        newTable(end.getKey())
+                            .continueTo(end.getValue(), keys)
+                            .onSuccess(table -> end.getKey().useTable(table, null))));
   }
 
   /** Follows the settings of the topics. */
