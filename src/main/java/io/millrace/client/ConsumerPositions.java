@@ -133,7 +133,7 @@ final class ConsumerPositions {
     return resumeToken(clusterId, List.of());
   }
 
-  /** The same with the {@link TableEntries} of a table. */
+  /** The same with the entries of a {@link TableContinuation}. */
   String resumeToken(String clusterId, List<ResumeToken.Position> entries) {
     List<ResumeToken.Position> positions = new ArrayList<>(entries);
     places.forEach(

@@ -9,7 +9,6 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Error;
-import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.Position;
@@ -57,7 +56,7 @@ final class ConsumerStream implements Connection.Listener {
   private boolean isClosed;
   private String clusterId = "";
   private final ConsumerPositions startPositions = new ConsumerPositions();
-  private final TableEntries tableEntries = new TableEntries();
+  private final TableContinuation table = new TableContinuation();
   private boolean established; // The received positions are known.
   private @Nullable MemberHandover handover;
   private @Nullable Completable<Void> opening;
@@ -142,7 +141,7 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   String resumeToken(ConsumerPositions positions) {
-    return positions.resumeToken(clusterId, tableEntries.at(positions));
+    return positions.resumeToken(clusterId, table.at(positions));
   }
 
   /** Begins a subscription, in place of the one before. */
@@ -222,7 +221,7 @@ final class ConsumerStream implements Connection.Listener {
       return;
     }
     if (!established) {
-      tableEntries.clear();
+      table.clear();
     }
     receiver.onNewStream();
     state.toOpening();
@@ -275,7 +274,7 @@ final class ConsumerStream implements Connection.Listener {
   private void onSought(Position position) {
     TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
     receiver.begin(position);
-    tableEntries.onSought(partition);
+    table.onSought(partition);
     delivery.target().onSought(partition);
     if (group != null) {
       group.commits().onSought(partition);
@@ -391,13 +390,14 @@ final class ConsumerStream implements Connection.Listener {
       handover.onMessage(message);
       return;
     }
-    if (subscription.isTable() && resetTableIfStale(message)) {
-      return;
-    }
-    if (message instanceof Subscribed subscribed) {
+    TableContinuation.Doubt doubt =
+        subscription.isTable() ? TableContinuation.doubt(message, receiver.positions()) : null;
+    if (doubt != null) {
+      resetTable(doubt.topic(), doubt.cause());
+    } else if (message instanceof Subscribed subscribed) {
       onSubscribed(subscribed);
-    } else if (message instanceof TableOpened table) {
-      tableEntries.add(table);
+    } else if (message instanceof TableOpened opened) {
+      table.add(opened);
     } else if (message instanceof Unsubscribed unsubscribed) {
       end(unsubscribed.getReason());
     } else if (message instanceof Error error) {
@@ -408,26 +408,6 @@ final class ConsumerStream implements Connection.Listener {
         group.onMessage(message);
       }
     }
-  }
-
-  /**
-   * Reads a table anew if the message shows that it may have missed deletions, and returns whether
-   * it does. A damaged batch is no reason, because a new table would meet it again.
-   */
-  private boolean resetTableIfStale(SpecificRecord message) {
-    if (message instanceof Gap gap && !gap.getCause().equals("damaged")) {
-      resetTable(gap.getTopic(), gap.getCause());
-      return true;
-    }
-    if (message instanceof Subscribed subscribed) {
-      for (Position position : subscribed.getPositions()) {
-        if (receiver.positions().isOfAnotherTopic(position)) {
-          resetTable(position.getTopic(), "deleted");
-          return true;
-        }
-      }
-    }
-    return false;
   }
 
   private void resetTable(String topic, String cause) {

@@ -145,6 +145,13 @@ public final class SessionStreams {
     session.close(CloseCode.LIMIT_EXCEEDED, reason);
   }
 
+  /** Sends the error of a subscription by URL, and closes the connection. */
+  public void refuseUrl(int id, StreamException refusal) {
+    String reason = String.valueOf(refusal.getMessage());
+    session.sendError(null, id, refusal.code(), reason);
+    session.close(CloseCode.SUBSCRIPTION_FAILED, reason);
+  }
+
   /**
    * Follows the client's new identity. A crowd's connections can all be admitted before their
    * tickets arrive, so a full node refuses those too, and renewals that are larger.

@@ -286,15 +286,8 @@ public final class StreamSession implements FrameHandler {
     try {
       loop.messages().subscribeByUrl(this, subscribe, query, access);
     } catch (StreamException e) {
-      refuseUrl(subscribe.getStreamId(), e);
+      streams.refuseUrl(subscribe.getStreamId(), e);
     }
-  }
-
-  /** Sends the error of a subscription by URL, and closes the connection. */
-  public void refuseUrl(int streamId, StreamException refusal) {
-    String reason = String.valueOf(refusal.getMessage());
-    sendError(null, streamId, refusal.code(), reason);
-    close(CloseCode.SUBSCRIPTION_FAILED, reason);
   }
 
   /**

@@ -204,7 +204,9 @@ public final class StreamRoutes implements HttpRoutes {
       }
       // A page cannot see the status of a WebSocket's response, and would try again for ever.
       upgrade(
-          context, access, (session, transport) -> session.refuseUrl(StreamUrl.STREAM_ID, refusal));
+          context,
+          access,
+          (session, transport) -> session.streams().refuseUrl(StreamUrl.STREAM_ID, refusal));
     }
   }
 

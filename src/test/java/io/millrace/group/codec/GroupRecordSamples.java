@@ -104,10 +104,13 @@ final class GroupRecordSamples {
         new GroupRecord.StreamsMemberStored("g", "m", streamsMember()),
         new GroupRecord.ShareGroupStored("g", new GroupRecord.ShareGroupValue(4, -7, "why")),
         new GroupRecord.ShareMemberStored("g", "m", shareMember()),
-        new GroupRecord.GroupAgeStored(
-            "g", new GroupRecord.GroupAge(4_711, -1, List.of(new TopicId(1, 2)))),
+        new GroupRecord.GroupAgeStored("g", age()),
         new GroupRecord.FirstSubscriptionStored("g", FLIGHTS, firstSubscription()),
         new GroupRecord.FirstDeliveryStored("g", new PartitionId(new TopicId(1, 2), 3), 9L));
+  }
+
+  private static GroupRecord.GroupAge age() {
+    return new GroupRecord.GroupAge(4_711, -1, List.of(new TopicId(1, 2)));
   }
 
   private static GroupRecord.FirstSubscription firstSubscription() {

@@ -4,23 +4,47 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
 import io.millrace.protocol.stream.ResumeToken;
+import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Position;
+import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.TableOpened;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that the token of a table has besides its positions: the table's identity, and the
- * ends of its snapshots. With them the broker continues a snapshot that was interrupted.
+ * The state with which a table continues on another stream: the entries that its token has besides
+ * the positions. They are the table's identity, and the ends of its snapshots.
  *
  * <p>Threading: the loop.
  */
-final class TableEntries {
+final class TableContinuation {
   private final Map<TopicPartition, Position> snapshotEnds = new HashMap<>();
   private @Nullable Position identity;
+
+  /** The reason why a table may have missed deletions in a topic. */
+  record Doubt(String topic, String cause) {}
+
+  /**
+   * The reason to read a table anew, if the message shows one. A damaged batch is none, because a
+   * new table would meet it again.
+   */
+  static @Nullable Doubt doubt(SpecificRecord message, ConsumerPositions received) {
+    if (message instanceof Gap gap && !gap.getCause().equals("damaged")) {
+      return new Doubt(gap.getTopic(), gap.getCause());
+    }
+    if (message instanceof Subscribed subscribed) {
+      for (Position position : subscribed.getPositions()) {
+        if (received.isOfAnotherTopic(position)) {
+          return new Doubt(position.getTopic(), "deleted");
+        }
+      }
+    }
+    return null;
+  }
 
   /** Earlier ends stay: the application may still be in a snapshot that was received whole. */
   void add(TableOpened message) {
