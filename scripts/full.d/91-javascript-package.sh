@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs the JavaScript client from the file of "npm pack" and from a git URL. Each time an application in strict TypeScript runs in Node, and
-# as a page that Vite has built in Chromium. The programs of docs/build/javascript-client.md run too. The git URL gives the last commit.
+# as a page that Vite has built in Chromium. The programs of docs/build/javascript-client.md run too, and so do its lines for Jest.
+# The git URL gives the last commit.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 export CLIENT=javascript-package
@@ -65,6 +66,23 @@ runs_the_guide() {
   printf '%s\n' 'JFK {"gate":"B7"}' started 'announcing JFK' 'ann 2' | diff - said
 }
 
+# block_of LANGUAGE: the block in that language from the guide's section on Jest.
+block_of() { awk -v fence="\`\`\`$1" '/^##/ { section = /Jest/ } /^```/ { inside = section && $0 == fence; next } inside' "$GUIDE"; }
+
+runs_in_commonjs() {
+  mkdir "$scratch/commonjs"
+  cd "$scratch/commonjs"
+  echo '{"private":true}' >package.json
+  npm install "./$(npm pack "$root")" typescript@5 vue@3
+  block_of sh | bash -e
+  block_of json >jest.config.json
+  block_of js >jest.setup.js
+  cp "$root"/scripts/full.d/programs/jest/client.test.js .
+  for environment in node jsdom; do timeout 120 npx --no -- jest --runInBand --env="$environment"; done
+  echo "import { Millrace } from 'millrace'; export const client = new Millrace('/');" >client.ts
+  npx --no -- tsc --strict --skipLibCheck --target es2022 --module nodenext --noEmit client.ts
+}
+
 # shellcheck disable=SC2119  # no settings
 compat_start
 cp -R scripts/full.d/programs/vite "$scratch/app"
@@ -74,6 +92,7 @@ npm install typescript@5 vite@6
 check 'the commands of the guide run' prepares_as_the_guide_says
 try_package pack "./$(npm pack "$root")"
 check 'the programs of the guide run' runs_the_guide
+check 'Jest, Vue and TypeScript take it in a CommonJS project' runs_in_commonjs
 if [[ -e $root/.git ]]; then
   try_package git "git+file://$root#$(git -C "$root" rev-parse HEAD)"
 else

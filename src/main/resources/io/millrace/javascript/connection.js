@@ -14,6 +14,12 @@ const RETRY_MAX_MS = 10_000;
 /** The clients of a lost node come as a crowd, whose handshakes are slow. So a reconnect waits up to this long before it starts a second one. */
 const CROWD_STAGGER_MS = 6_000;
 
+/**
+ * The events that can follow pagehide. A listener that is added then comes after the page's own, which may still send. If none follows, the browser
+ * closes the socket itself. It keeps a page for its back button only if the socket is closed at freeze, which does not bubble.
+ */
+const AFTER_PAGEHIDE = Object.entries({ visibilitychange: { capture: false }, freeze: { capture: true }, pageshow: { capture: false } });
+
 /** @type {(welcome: Message | null) => boolean} */
 const storesDisconnects = (welcome) => welcome?.features.includes('storedDisconnects');
 
@@ -42,6 +48,9 @@ const storesDisconnects = (welcome) => welcome?.features.includes('storedDisconn
  * @property {() => boolean} hasPresence
  * @property {(message: Message) => void} onPresenceLost
  * @property {() => void} onWelcome
+ * @property {() => void} onBeat called about once a second while there is a connection
+ * @property {() => void} onDisconnected
+ * @property {() => void} onPageLeft
  * @property {(reason: MillraceError) => void} onOtherPerson called when a new ticket names somebody else
  * @property {(reason: Error) => void} onEnd
  */
@@ -100,7 +109,10 @@ export class Connection {
   #hasNewPermissions = false;
 
   /** @type {[string, () => void][]} */
-  #pageEvents = [['pagehide', () => this.#leave()], ['offline', () => this.#onOffline()], ['online', () => this.#onOnline()]];
+  #pageEvents = [['pagehide', () => this.#onPageHide()], ['offline', () => this.#onOffline()], ['online', () => this.#onOnline()]];
+
+  /** @type {NodeSocket | null} The socket of a page that is being left. */
+  #socketToLeave = null;
 
   /** @type {import('./search.js').Dialer} */
   #dialer = {
@@ -200,6 +212,7 @@ export class Connection {
     this.requests.close(reason);
     this.#tickets?.close(reason);
     this.#socket?.close(LEAVING);
+    if (this.#socketToLeave) this.#leave();
     this.#setState('closed');
   }
 
@@ -215,11 +228,22 @@ export class Connection {
     this.#owner.dispatch('connectionstatechange');
   }
 
-  #leave() {
+  #onPageHide() {
     this.#streams.forEach((stream) => stream.leave());
     this.#moves.cancel();
-    this.#socket?.leave();
+    this.#socketToLeave = this.#socket;
+    if (!this.#socket) return;
+    for (const [type, phase] of AFTER_PAGEHIDE) globalThis.addEventListener(type, this.#leave, phase);
+    if (!this.#welcomed) return;
+    this.requests.isPageLeft = true;
+    this.#owner.onPageLeft();
   }
+
+  #leave = () => {
+    for (const [type, phase] of AFTER_PAGEHIDE) globalThis.removeEventListener?.(type, this.#leave, phase);
+    this.#socketToLeave?.leave();
+    this.#socketToLeave = null;
+  };
 
   /** Attempts continue while the browser is offline, since it can be wrong about that. */
   #onOffline() {
@@ -316,11 +340,18 @@ export class Connection {
     socket.owner = {
       onMessage: (message) => this.#receive(socket, message),
       onEnd: (error, code) => this.#disconnected(error, code),
-      onBeat: () => this.#moves.check(socket),
+      onBeat: () => this.#onBeat(socket),
       isOnlyReading: () => !this.#owner.hasPresence() && this.#areAll((stream) => stream.isOutsideGroups),
     };
     this.#moves.onConnected();
     this.#onWelcome(socket, /** @type {Welcome} */ (socket.welcome));
+  }
+
+  /** @param {NodeSocket} socket */
+  #onBeat(socket) {
+    if (this.#socketToLeave) return void this.#leave(); // The page still runs.
+    this.#moves.check(socket);
+    this.#owner.onBeat();
   }
 
   /**
@@ -414,6 +445,7 @@ export class Connection {
     this.#tickets?.onDisconnected();
     for (const stream of this.#streams.values()) stream.disconnected();
     this.requests.onDisconnected(error);
+    this.#owner.onDisconnected();
     this.#retry = setTimeout(() => this.#connect(), backoffDelayMs(RETRY_MS, RETRY_MAX_MS, ++this.#failures + this.#dismissals));
     this.#setState(globalThis.navigator?.onLine === false ? 'offline' : 'reconnecting');
     this.#options.onDisconnected?.(error);
@@ -446,6 +478,7 @@ export class Connection {
       for (const stream of this.#streams.values()) stream.goingAway?.();
     } else if (streamId != null) {
       if (this.#renewal?.welcome) return; // It was sent under the last ticket.
+      if (socket === this.#socketToLeave) return; // The answer to a member's leave would end a reader that may be shown again.
       // An error with a requestId is that of a commit, which the next one makes up for.
       if (requestId == null || type === 'committed') this.#streams.get(streamId)?.receive(message);
     }

@@ -170,7 +170,7 @@ export interface Options {
   maxBlockMs?: number;
   /** How long a write, lookup or acknowledgement may take in all: by default 120,000, or a minute more than a larger maxBlockMs. */
   timeoutMs?: number;
-  /** How much may wait to be written; beyond it the error is BUFFER_EXHAUSTED. By default 32 MiB. */
+  /** How much may wait to be written; beyond it the error is BUFFER_EXHAUSTED. By default 32 MiB. A topic whose writes are stalled gets half. */
   bufferBytes?: number;
   /** Where there is no global one, such as that of the package ws. */
   WebSocket?: unknown;
@@ -338,7 +338,7 @@ export interface QueueSubscription {
   /** How many records the worker holds, including those that wait for the loop: by default 1. Waiting uses up neither lock nor attempt. */
   creditRecords?: number;
   creditBytes?: number;
-  /** Called with errors after which the worker goes on, such as that of a partition without a leader. */
+  /** Called with errors after which the worker goes on, such as that of a partition without a leader. By default they go to console.error. */
   onError?: (error: MillraceError) => void;
 }
 

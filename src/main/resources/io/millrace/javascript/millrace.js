@@ -60,6 +60,9 @@ export class Millrace extends EventTarget {
       hasPresence: () => !this.#presence.isEmpty,
       onPresenceLost: (message) => this.#presence.onLost(message),
       onWelcome: () => this.#presence.rewriteAll(),
+      onBeat: () => this.#writes.onBeat(),
+      onDisconnected: () => this.#writes.onDisconnected(),
+      onPageLeft: () => this.#writes.onPageLeft(),
       // One person's unsent message must not be written in the name of the next.
       onOtherPerson: (reason) => {
         this.#presence.endAll(reason);

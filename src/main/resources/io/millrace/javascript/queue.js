@@ -211,7 +211,7 @@ export class QueueStream {
 
   /** @param {MillraceError} error */
   #failed(error) {
-    if (this.#isOpen && (error.retriable || error.name === 'CORRUPT_MESSAGE')) return this.#options.onError?.(error); // the server goes on
+    if (this.#isOpen && (error.retriable || error.name === 'CORRUPT_MESSAGE')) return (this.#options.onError ?? console.error)(error); // the server goes on
     this.#isRequested &&= this.#isOpen;
     if (!this.#isOpen) this.#receipts.onRefused();
     if (!error.retriable || error.name === 'UNKNOWN_TOPIC_OR_PARTITION') this.end(error);

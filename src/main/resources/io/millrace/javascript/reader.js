@@ -49,6 +49,7 @@ export class Reader {
 
   /** The subscriptions in a row that a full node has refused. */
   #refusals = 0;
+  #lastTrouble = '';
 
   /** @type {Message[]} */
   #queue = [];
@@ -288,12 +289,18 @@ export class Reader {
 
   /** @param {Message} error */
   #failed({ name, message, retriable }) {
-    if (retriable && this.#isOpen) return; // the server goes on trying
+    if (retriable && this.#isOpen) return void this.#warn(message); // the server goes on trying
     if (name === 'UNKNOWN_STREAM' && this.#table?.isReset) return; // the server had ended the last stream of a table by itself
     if (!retriable || name === 'UNKNOWN_TOPIC_OR_PARTITION') return void this.end(new MillraceError(name, message, retriable));
     if (this.#member && name !== 'THROTTLED') return; // for a member the server goes on here, too
     const delayMs = name === 'THROTTLED' ? backoffDelayMs(RESUBSCRIBE_MS, RESUBSCRIBE_MAX_MS, ++this.#refusals) : RESUBSCRIBE_MS;
     this.#retry = setTimeout(() => this.open(), delayMs);
+  }
+
+  /** @param {string} trouble */
+  #warn(trouble) {
+    if (trouble !== this.#lastTrouble) console.warn(`millrace: the subscription to ${this.#options.pattern || this.#options.topics} waits: ${trouble}`);
+    this.#lastTrouble = trouble;
   }
 
   /** Lets other members have the partitions when the page is closed; should the browser show it again, it joins again. */

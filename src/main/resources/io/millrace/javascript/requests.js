@@ -120,6 +120,9 @@ export class Requests {
   /** A number that grows whenever topics may have changed since earlier replies: at placementChanged, and with each connection. */
   topicsVersion = 0;
 
+  /** True from the event pagehide until the end of the connection. No reply comes then. */
+  isPageLeft = false;
+
   /** The time since which there is no connection, and the reason. */
   #lostMs = 0;
   /** @type {Error} */
@@ -178,10 +181,21 @@ export class Requests {
     this.#onUse();
     if (this.#closed) throw this.#closed;
     const { bufferBytes } = this.#limits;
+    if (bytes > bufferBytes) throw new MillraceError('BUFFER_EXHAUSTED', `the call has ${bytes} bytes as JSON, and bufferBytes is ${bufferBytes}; split it`);
     if (this.#bytes + bytes > bufferBytes) {
       throw new MillraceError('BUFFER_EXHAUSTED', `${this.#bytes} bytes of other records wait to be written, and bufferBytes is ${bufferBytes}`, true);
     }
     this.#bytes += bytes;
+  }
+
+  /**
+   * Throws if a stalled topic would take the half of bufferBytes that is left to the others.
+   * @param {string} topic
+   */
+  requireRoomForOthers(topic) {
+    const { bufferBytes } = this.#limits;
+    if (this.#bytes < bufferBytes / 2) return;
+    throw new MillraceError('BUFFER_EXHAUSTED', `the writes to topic '${topic}' are stalled, and half of bufferBytes, ${bufferBytes}, is left to other topics`, true);
   }
 
   /** @param {Welcome} welcome */
@@ -222,6 +236,7 @@ export class Requests {
   #onLoss(error) {
     if (this.#welcome) this.#lostMs = performance.now();
     this.#welcome = null;
+    this.isPageLeft = false;
     this.#loss = error;
   }
 

@@ -21,6 +21,8 @@ const MAX_NEW_PRODUCERS = 3;
  * @property {Entry[]} entries
  * @property {Json} reply as if the message had been sent as it is
  * @property {Error} [error]
+ * @property {boolean} [isPosted] whether a request has had any of its records
+ * @property {(reply: Promise<Json>) => void} resolve
  * @property {() => void} settle
  *
  * @typedef {{send: Send, index: number, record: Json, bytes: number}} Entry
@@ -43,6 +45,9 @@ function orderOf(record) {
   const bytes = keyBytes(record);
   return [...(bytes == null ? [] : [`key ${bytes}`]), ...(partition == null ? [] : [`partition ${partition}`])];
 }
+
+/** @type {(sends: Send[]) => void} */
+const markPosted = (sends) => sends.forEach((send) => (send.isPosted = true));
 
 /** @type {(entry: Entry) => Json} */
 const recordOf = (entry) => entry.record;
@@ -102,7 +107,7 @@ export class Sender {
         else resolve(send.reply);
       };
       /** @type {Send} */
-      const send = { message, sinceMs, bytes, entries: [], reply: { results: [] }, settle };
+      const send = { message, sinceMs, bytes, entries: [], reply: { results: [] }, resolve, settle };
       const { records } = message;
       for (let index = 0; index < records.length; index++) {
         send.entries.push({ send, index, record: records[index], bytes: records.length > 1 ? bytesOf(records[index]) : bytes });
@@ -114,6 +119,15 @@ export class Sender {
   /** @param {Error} reason */
   cancel(reason) {
     for (const send of this.#sends) send.error ??= reason;
+  }
+
+  /** Writes the sends that wait for a reply as they are, and so without retries. A page that is left gets no more replies. */
+  sendWaiting() {
+    for (const send of this.#sends) {
+      if (send.isPosted || send.error) continue;
+      send.resolve(this.#request(send.message, send));
+      send.error = new Error('sent without a round'); // Its round passes over it, and its caller has the other outcome.
+    }
   }
 
   async #run() {
@@ -150,6 +164,7 @@ export class Sender {
   /** @param {Send[]} round */
   async #sendAsTheyAre(round) {
     const open = round.filter((send) => !send.error);
+    markPosted(open);
     await Promise.all(open.map((send) => this.#request(send.message, send).then((reply) => (send.reply = reply), (error) => (send.error = error))));
   }
 
@@ -206,6 +221,7 @@ export class Sender {
       const { producer, sequence } = this.#producers.of(partition);
       batches.push({ partition, producer, sequence, records: own[0].entries.map(isPredicted || !this.#placement.hasKeyIndex ? recordOf : ({ record }) => ({ ...record, partition })) });
     }
+    markPosted(sends);
     const { topicsVersion } = this.#requests;
     let reply;
     try {
@@ -255,6 +271,7 @@ export class Sender {
     if (!entries.length) return;
     if (this.#refused.has(partition)) return this.#placeLater(partition, entries);
     const sends = [...new Set(entries.map(({ send }) => send))];
+    markPosted(sends);
     const records = entries.map(producersLeft ? recordOf : ({ record }) => ({ ...record, partition }));
     try {
       const { results } = await (producersLeft ? this.#produce(partition, records, sends[0], isInDoubt) : this.#request({ type: 'produceRecords', records }, sends[0]));

@@ -1,18 +1,18 @@
 /**
  * The writes of a client. The server encodes records by their schema in a request of its own, so that each attempt of a transaction has the same
- * bytes. Later sends wait for that, to keep their order.
+ * bytes. Later sends to the topic wait for that, to keep their order.
  */
 import { OBJECT, requireKind, sendOptions, transactionEncodings } from './arguments.js';
 import { MillraceError, requireGlobals } from './errors.js';
 import { savable } from './json.js';
 import { ForwardedPartitions } from './placement.js';
 import { toTopicRecords } from './records.js';
-import { Sender } from './sender.js';
+import { TopicWrites, allEnded } from './topics.js';
 
 /**
  * @typedef {ReturnType<typeof toTopicRecords>} TopicRecords
  * @typedef {import('./arguments.js').Encoding} Encoding
- * @typedef {{writes: Promise<void>, deletions: Promise<void> | null}} Earlier
+ * @typedef {import('./topics.js').Earlier} Earlier
  */
 
 export function randomId() {
@@ -26,9 +26,6 @@ const newTransactions = () => ({ transactionalId: `millrace-${randomId()}`, prev
 /** @type {(given: TopicRecords) => boolean} */
 const deletes = (given) => given.records.some(({ value }) => value === null);
 
-/** @type {(calls: unknown[]) => Promise<void>} */
-const allEnded = (calls) => Promise.allSettled(calls).then(() => {});
-
 export class Writes {
   #requests;
   #forwarded;
@@ -40,23 +37,8 @@ export class Writes {
   /** @type {Promise<unknown>} */
   #lastCommit = Promise.resolve();
 
-  /**
-   * The turn of the last send that waits; null if none does.
-   * @type {Promise<unknown> | null}
-   */
-  #lastTurn = null;
-
-  /**
-   * The ends of the writes before the recent ones, and of all deletions; null if those have ended.
-   * @type {Earlier}
-   */
-  #ends = { writes: Promise.resolve(), deletions: null };
-
-  /** @type {Set<Promise<unknown>>} The unfinished writes for which no later call waits yet. */
-  #recent = new Set();
-
-  /** @type {Map<string, Sender>} By topic. */
-  #senders = new Map();
+  /** @type {Map<string, TopicWrites>} */
+  #topics = new Map();
 
   /** @param {import('./requests.js').Requests} requests */
   constructor(requests) {
@@ -64,12 +46,17 @@ export class Writes {
     this.#forwarded = new ForwardedPartitions(requests);
   }
 
+  /** @param {string} topic */
+  #of(topic) {
+    const writes = this.#topics.get(topic) ?? new TopicWrites(this.#requests, topic);
+    this.#topics.set(topic, writes);
+    return writes;
+  }
+
   /** @param {Record<string, any>} message */
   #submit(message, sinceMs = performance.now()) {
-    if (!message.records.length) return this.#requests.add(message, sinceMs);
-    const sender = this.#senders.get(message.topic) ?? new Sender(this.#requests, message.topic);
-    this.#senders.set(message.topic, sender);
-    return sender.add(message, sinceMs);
+    if (!message.records.length || this.#requests.isPageLeft) return this.#requests.add(message, sinceMs);
+    return this.#of(message.topic).sender.add(message, sinceMs);
   }
 
   /**
@@ -82,9 +69,11 @@ export class Writes {
     const given = toTopicRecords(topic, records, encoding !== null);
     const type = messageId !== undefined ? 'produceWithId' : Object.keys(condition).length ? 'produceIf' : 'produceRecords';
     const head = Object.assign({ type, messageId }, condition);
+    const writes = this.#of(topic);
+    if (writes.isStalled) this.#requests.requireRoomForOthers(topic);
     const fit = this.#forwarded.fitting(records, given, performance.now());
-    const sent = !encoding && !fit && !this.#lastTurn ? this.#submit(Object.assign(head, given)) : this.#sendInTurn(head, given, encoding, fit);
-    this.#note(sent, [given]);
+    const sent = !encoding && !fit && !writes.lastTurn ? this.#submit(Object.assign(head, given)) : this.#sendInTurn(head, given, encoding, fit);
+    writes.note(sent, deletes(given));
     const reply = await sent;
     if (reply.type === 'conditionFailed') {
       throw savable(Object.assign(new MillraceError('APPEND_CONDITION_FAILED', reply.message), { partition: reply.partition, actualOffset: BigInt(reply.actualOffset) }));
@@ -103,35 +92,25 @@ export class Writes {
    */
   cancel(reason) {
     this.#cancellation = reason;
-    this.#senders.forEach((sender) => sender.cancel(reason));
+    this.#topics.forEach(({ sender }) => sender.cancel(reason));
     this.#requests.failAll(reason);
   }
 
-  /**
-   * @param {Promise<unknown>} write
-   * @param {TopicRecords[]} topics
-   */
-  #note(write, topics) {
-    const forget = () => this.#recent.delete(write);
-    this.#recent.add(write);
-    write.then(forget, forget);
-    if (!topics.some(deletes)) return;
-    const deletions = allEnded([this.#ends.deletions, write]).then(() => {
-      if (this.#ends.deletions === deletions) this.#ends = { ...this.#ends, deletions: null };
-    });
-    this.#ends = { ...this.#ends, deletions };
+  onPageLeft() {
+    this.#topics.forEach(({ sender }) => sender.sendWaiting());
+  }
+
+  onBeat() {
+    this.#topics.forEach((writes) => writes.onBeat());
+  }
+
+  onDisconnected() {
+    this.#topics.forEach((writes) => writes.onDisconnected());
   }
 
   async flush() {
-    await this.#earlier().writes;
+    await allEnded([this.#lastCommit, ...Array.from(this.#topics.values(), (each) => each.earlier().writes)]);
     await new Promise((resolve) => setTimeout(resolve, 0)); // The callers of those writes hear of them first.
-  }
-
-  /** The ends of all writes so far. */
-  #earlier() {
-    this.#ends = { ...this.#ends, writes: allEnded([this.#ends.writes, ...this.#recent]) };
-    this.#recent.clear();
-    return this.#ends;
   }
 
   /**
@@ -144,12 +123,13 @@ export class Writes {
     const sinceMs = performance.now();
     const release = this.#requests.hold(given);
     const cancellation = this.#cancellation;
-    const earlier = encoding && this.#earlier();
+    const writes = this.#of(given.topic);
+    const earlier = encoding && writes.earlier();
     const encode = () => (encoding && earlier ? this.#encode(given, encoding, sinceMs, earlier) : given);
-    const turn = Promise.allSettled([fit ? fit().then(encode) : encode(), this.#lastTurn?.then(() => {})]);
-    this.#lastTurn = turn;
+    const turn = Promise.allSettled([fit ? fit().then(encode) : encode(), writes.lastTurn?.then(() => {})]);
+    writes.lastTurn = turn;
     const [encoded] = await turn;
-    if (this.#lastTurn === turn) this.#lastTurn = null;
+    if (writes.lastTurn === turn) writes.lastTurn = null;
     release();
     if (encoded.status === 'rejected') throw encoded.reason;
     if (cancellation !== this.#cancellation) throw this.#cancellation;
@@ -184,13 +164,15 @@ export class Writes {
     const encodings = transactionEncodings(Object.keys(recordsByTopic), options);
     const given = Object.entries(recordsByTopic).map(([topic, records], at) => toTopicRecords(topic, records, encodings[at] !== null));
     const fits = Object.values(recordsByTopic).flatMap((records, at) => this.#forwarded.fitting(records, given[at], sinceMs) ?? []);
-    const earlier = this.#earlier();
-    const committed = Promise.all([this.#lastCommit, earlier.writes]).then(async () => {
+    const earlier = given.map(({ topic }) => this.#of(topic).earlier());
+    const cancellation = this.#cancellation;
+    const committed = Promise.all([this.#lastCommit, ...earlier.map(({ writes }) => writes)]).then(async () => {
+      if (cancellation !== this.#cancellation) throw this.#cancellation;
       if (fits.length) await Promise.all(fits.map((fit) => fit()));
-      return this.#commit(await Promise.all(encodings.map((each, at) => (each ? this.#encode(given[at], each, sinceMs, earlier) : given[at]))), sinceMs);
+      return this.#commit(await Promise.all(encodings.map((each, at) => (each ? this.#encode(given[at], each, sinceMs, earlier[at]) : given[at]))), sinceMs);
     });
     this.#lastCommit = committed.catch(() => {}); // The error is for the caller of this one, not for the next.
-    this.#note(committed, given);
+    for (const each of given) this.#of(each.topic).note(committed, deletes(each));
     return committed;
   }
 

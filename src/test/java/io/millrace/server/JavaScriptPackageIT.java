@@ -94,6 +94,12 @@ class JavaScriptPackageIT {
   }
 
   @Test
+  void shouldWriteWhileAPageIsLeftOrAnotherTopicIsStalled() throws Exception {
+    Tools.requireNode();
+    run("node", SCRIPTS.resolve("writers.mjs").toString());
+  }
+
+  @Test
   void shouldRenewTicketsAndRetrySends() throws Exception {
     Tools.requireNode();
     run("node", SCRIPTS.resolve("pages.mjs").toString());
