@@ -92,6 +92,25 @@ await should('report the positions of its start, and then those of the broker', 
   assert.match(readers[0].resumeToken, /^AQ/);
 });
 
+for (const isReopened of [false, true]) {
+  await should(`report the place of a table's old rows until onReset, ${isReopened ? 'after' : 'before'} its new start`, async ({ client, welcome, tell }) => {
+    let resets = 0;
+    const reader = client.subscribe({ topics: ['t'], start: 'table', onReset: () => resets++ });
+    const loop = reader[Symbol.asyncIterator]();
+    const reported = () => [reader.resumeToken, reader.positions];
+    welcome();
+    for (const message of [at('subscribed', 0), records(4)]) tell(message);
+    await loop.next();
+    const before = reported();
+    tell({ type: 'gap', ...stream, fromOffset: '5', toOffset: '9', cause: 'compaction' });
+    if (isReopened) for (const message of [{ type: 'unsubscribed', streamId: 1 }, at('subscribed', 9)]) tell(message);
+    assert.deepEqual(reported(), before);
+    reader.close();
+    await loop.next();
+    assert.deepEqual([reported(), resets], [before, 0], 'a late onReset would drop the rows of the next reader');
+  });
+}
+
 const SOURCES = {
   reader: (client) => client.subscribe({ topics: ['t'] }),
   member: (client) => client.subscribe({ topics: ['t'], group: 'g' }),

@@ -47,6 +47,9 @@ export class Reader {
   /** True once the broker has said where the reader begins. */
   #hasBegun = false;
 
+  /** @type {{resumeToken: string | null, positions: any[]} | null} The place of a table's rows, from its restart until onReset has dropped them. */
+  #beforeReset = null;
+
   /** The subscriptions in a row that a full node has refused. */
   #refusals = 0;
   #lastTrouble = '';
@@ -112,12 +115,16 @@ export class Reader {
     return this.#start && toCursor(this.#start.clusterId, this.#start.positions);
   }
 
+  /** @returns {string | null} */
   get resumeToken() {
+    if (this.#beforeReset) return this.#beforeReset.resumeToken;
     if (!this.#hasBegun) return tokenOfStart(this.#options);
     return this.isOutsideGroups && this.#clusterId ? this.#positions.toToken(this.#clusterId) : null;
   }
 
+  /** @returns {import('./millrace.js').Position[]} */
   get positions() {
+    if (this.#beforeReset) return this.#beforeReset.positions.map((each) => savable({ ...each }));
     if (!this.#hasBegun) return positionsOfStart(this.#options).map(savable);
     // A batch that is stored during a reconnection needs its positions, too.
     return (this.#member?.manual && !this.#positions.byKey.size ? this.#member.kept : this.#positions.all).map((each) => savable({ ...each }));
@@ -153,7 +160,7 @@ export class Reader {
       Object.assign(message, this.#member.joining(this.#stream));
     } else if (this.#wasOpen) {
       // Another cluster, as after a failover, has the same offsets but other epochs.
-      const resumeToken = this.#clusterId === this.#stream.clusterId() ? this.resumeToken : null;
+      const resumeToken = this.#clusterId === this.#stream.clusterId() ? this.#positions.toToken(this.#clusterId) : null;
       const from = resumeToken ? { start: 'resume', offsets: [] } : { start: 'continue', offsets: this.#positions.all };
       Object.assign(message, from, this.#table && { start }, { timestampMs: null, lastRecords: null, resumeToken });
     }
@@ -247,12 +254,13 @@ export class Reader {
 
   /** @param {string} cause */
   #restartTable(cause) {
+    this.#beforeReset = { resumeToken: this.resumeToken, positions: this.positions };
     const error = this.#table?.restart(cause);
     if (error) return void this.end(error);
     this.disconnected();
     this.#positions.byKey.clear();
     this.#positions.tableEntries = [];
-    this.#wasOpen = false;
+    this.#wasOpen = this.#hasBegun = false;
     this.#send({ type: 'unsubscribe' });
   }
 
@@ -338,7 +346,8 @@ export class Reader {
         for (const gap of this.#permissionGaps.splice(0)) this.#onGap(gap);
         const message = this.#queue.shift();
         if (!message) continue;
-        this.#table?.reportReset(); // Not earlier: the loop may still add the record that it has in hand.
+        // Not earlier: the loop may still add the record that it has in hand. And not after a close: the rows may have another reader by then.
+        if (this.#table?.isReset && (!this.#isEnded || message.error)) this.#reportReset();
         if (message.type === 'unsubscribed') {
           if (message.error) throw message.error;
           if (message.reason) console.warn(`millrace: the broker has ended the subscription to ${this.#options.pattern || this.#options.topics}: ${message.reason}`);
@@ -351,6 +360,11 @@ export class Reader {
     } finally {
       this.close();
     }
+  }
+
+  #reportReset() {
+    this.#beforeReset = null;
+    this.#table?.reportReset();
   }
 
   /** @param {Message} gap */
