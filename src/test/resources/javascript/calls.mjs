@@ -337,7 +337,7 @@ await should('tell what the latest streams of a worker have received', async (te
 await should('answer for handlers, and finish them at a stop', async (test) => {
   const { worker, runs, errors } = handling(test.client, { concurrency: 2 });
   test.greet();
-  assert.deepEqual(test.sent.shift().features, ['moves', 'nodeStatus', 'splits', 'keepLocks']);
+  assert.deepEqual(test.sent.shift().features, ['moves', 'nodeStatus', 'splits', 'tableTokens', 'keepLocks']);
   const { deliver, exchange } = queueOf(test);
   deliver([0, 1], 4);
   runs[0].reject(new RangeError('no \ud83d'));
