@@ -793,7 +793,7 @@
 # Maximum length of the metadata committed with an offset, in characters as Kafka counts them. [int, bytes, 0 to 2147483647]
 #offset.metadata.max.bytes: 4096
 
-# How long committed offsets are kept after the group became empty. [int, 1 to 2147483647]
+# How long an empty group's offsets are kept. If not set, they are kept longer, until state.memory.bytes runs short. [int, 1 to 2147483647]
 #offsets.retention.minutes: 10080
 
 # Interval at which expired offsets are removed. [int, ms, 1 to 2147483647]
@@ -962,7 +962,7 @@
 # How far a producer's timestamp may be ahead of the broker's clock. [long, ms, 0 or more; live]
 #topic.defaults.message.timestamp.after.max.ms: 3600000
 
-# Segments whose newest record is older than this are deleted; -1 for never. [long, ms, -1 or more; live]
+# Segments whose newest record is older than this are deleted; -1 for never. If not set: from the append, and -1 with a key index. [long, ms, -1 or more; live]
 #topic.defaults.retention.ms: 604800000
 
 # The oldest segments are deleted while a partition is larger than this; -1 for no limit. [long, bytes, -1 or more; live]

@@ -152,7 +152,7 @@ final class ConfigCommand extends CommandGroup {
       name = "unset",
       description =
           "Remove dynamic values, reverting to the cluster-wide value, the configuration file or"
-              + " the default.",
+              + " the default. This also confirms a shorter default retention in that file.",
       sortOptions = false)
   int unset(
       @Mixin ClientOptions client,
@@ -231,7 +231,7 @@ final class ConfigCommand extends CommandGroup {
   private static String source(SettingsReport.Value value) {
     return switch (value.source()) {
       case START -> value.origin().isEmpty() ? "start" : value.origin();
-      case OTHER_NODE -> "another node keeps more";
+      case OTHER_NODE -> value.origin().isEmpty() ? "another node keeps more" : value.origin();
       default -> value.source().name().toLowerCase(Locale.ROOT);
     };
   }

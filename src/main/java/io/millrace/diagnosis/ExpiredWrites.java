@@ -99,6 +99,7 @@ public final class ExpiredWrites {
   private static boolean hasExpired(SettingValues settings, long ageMs) {
     long keptMs = TopicSettings.queueRetentionMs(settings);
     return keptMs >= 0
+        && !TopicSettings.agesFromAppend(settings)
         && ageMs > keptMs
         && ageMs <= settings.get(TopicSettings.MESSAGE_TIMESTAMP_BEFORE_MAX_MS)
         && settings.get(TopicSettings.MESSAGE_TIMESTAMP_TYPE) != TimestampType.LOG_APPEND_TIME;

@@ -112,6 +112,9 @@ public record Problem(
     CERTIFICATE_UNUSABLE("a node cannot use its TLS files", "nodes cannot use their TLS files"),
     CERTIFICATE_EXPIRING("a node's certificate expires soon", "nodes' certificates expire soon"),
     CLOCK_AHEAD("a node's clock is ahead or unconfirmed", "nodes' clocks are ahead or unconfirmed"),
+    RETENTION_UNCONFIRMED(
+        "a shorter default retention is not confirmed",
+        "shorter default retentions are not confirmed"),
     RETENTION_DIFFERS(
         "a retention default differs between nodes", "retention defaults differ between nodes"),
     STRAY_FOLDERS("a node has stray records", "nodes have stray records"),

@@ -40,7 +40,10 @@ public final class ProblemSections {
               Kind.LINK_INCOMPLETE,
               Kind.MIRROR_BEHIND,
               Kind.MIRROR_MISSED_RECORDS),
-          at("operate/configuration.html#topic-defaults", Kind.RETENTION_DIFFERS),
+          at(
+              "operate/configuration.html#topic-defaults",
+              Kind.RETENTION_DIFFERS,
+              Kind.RETENTION_UNCONFIRMED),
           new Section("operate/deleting-data.html#a-deleted-topic", List.of(TOPIC_DELETED)),
           at("operate/erasing-records.html#when-the-bytes-are-gone", Kind.ERASURE_BLOCKED),
           at("operate/listeners.html#troubleshooting", Kind.ADVERTISED_ADDRESS),

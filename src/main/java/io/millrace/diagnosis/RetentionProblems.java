@@ -5,13 +5,14 @@ import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ClusterRetention;
+import io.millrace.model.image.NodeRetention;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The rule that finds nodes that would delete earlier than the others, by settings or by clock. */
+/** The rule that finds nodes that would delete earlier than before or than the others. */
 public final class RetentionProblems implements ProblemSource {
   @Override
   public List<Problem> problems(ClusterImage image) {
@@ -25,10 +26,14 @@ public final class RetentionProblems implements ProblemSource {
         .declared()
         .forEach(
             (node, declared) -> {
+              if (!declared.unconfirmed().isEmpty()) {
+                problems.add(unconfirmed(node, declared));
+              }
               List<Evidence> shorter = new ArrayList<>();
+              Map<String, String> started = declared.started();
               longest.forEach(
                   (name, text) -> {
-                    String own = declared.settings().getOrDefault(name, text);
+                    String own = started.getOrDefault(name, text);
                     if (!own.equals(text)) {
                       shorter.add(new Evidence(name, "%s here, %s applies".formatted(own, text)));
                     }
@@ -53,6 +58,29 @@ public final class RetentionProblems implements ProblemSource {
         "Compare the clocks of all nodes, and correct the wrong one. If all other nodes are"
             + " down, start or forget them.",
         "millrace cluster nodes",
+        List.of(Resource.CLUSTER));
+  }
+
+  private static Problem unconfirmed(NodeId node, NodeRetention declared) {
+    Map<String, String> started = declared.unconfirmed();
+    List<Evidence> evidence = new ArrayList<>();
+    started.forEach(
+        (name, text) ->
+            evidence.add(
+                new Evidence(
+                    name, "%s now, %s before".formatted(text, declared.settings().get(name)))));
+    return new Problem(
+        Kind.RETENTION_UNCONFIRMED,
+        List.of("node " + node),
+        Problem.SINCE_SEEN,
+        "Node %s was started with a default that retains less than before: %s."
+            .formatted(node, String.join(", ", started.keySet())),
+        "It may have started without its configuration file. Nothing that the earlier value retains"
+            + " is deleted until you confirm the change.",
+        evidence,
+        "If it is a mistake, restart the node with its configuration. Otherwise confirm it with this"
+            + " command, which deletes records; --dry-run shows how many.",
+        "millrace config unset " + String.join(" ", started.keySet()),
         List.of(Resource.CLUSTER));
   }
 

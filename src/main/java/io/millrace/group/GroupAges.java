@@ -10,6 +10,7 @@ import io.millrace.model.image.TopicSplits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -136,6 +137,14 @@ final class GroupAges {
         batch,
         groupId,
         each -> hasCommits || batch.image().deletedTopics().contains(each.topicId()));
+  }
+
+  /** Since when a group has had neither members nor offsets; empty if it has, or has no age. */
+  OptionalLong idleSinceMs(String groupId) {
+    GroupAge age = byGroup.get(groupId);
+    return age == null || age.idleSinceMs() == IN_USE
+        ? OptionalLong.empty()
+        : OptionalLong.of(age.idleSinceMs());
   }
 
   /** Starts or ends the retention of the age of a group that has neither members nor offsets. */

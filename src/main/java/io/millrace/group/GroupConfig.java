@@ -16,6 +16,7 @@ record GroupConfig(
     int maxShareSize,
     int offsetMetadataMaxBytes,
     long offsetsRetentionMs,
+    boolean isOffsetsRetentionGiven,
     int offsetsCheckIntervalMs,
     int maxProducers) {
   private static final long MS_PER_MINUTE = 60_000;
@@ -31,6 +32,7 @@ record GroupConfig(
         settings.get(ShareSettings.GROUP_SHARE_MAX_SIZE),
         settings.get(GroupSettings.OFFSET_METADATA_MAX_BYTES),
         settings.get(GroupSettings.OFFSETS_RETENTION_MINUTES) * MS_PER_MINUTE,
+        settings.isGiven(GroupSettings.OFFSETS_RETENTION_MINUTES),
         settings.get(GroupSettings.OFFSETS_RETENTION_CHECK_INTERVAL_MS),
         settings.get(LogSettings.MAX_PRODUCER_IDS_PER_PARTITION));
   }

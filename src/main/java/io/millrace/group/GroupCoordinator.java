@@ -66,7 +66,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     this.origins = new PartitionOrigins(groups, offsets, ages, subscriptions, deliveries, growth);
     this.offsetFetches = new OffsetFetches(groups, offsets, origins);
     this.transactionalCommits = new TransactionalCommits(offsetRequests, producers);
-    this.expiry = new OffsetExpiry(groups, offsets, ages, context);
+    this.expiry = new OffsetExpiry(groups, offsets, ages, context, parts);
     this.reports = new GroupReports(groups, offsets, subscriptions);
     this.account = parts.memory().open(StateMemory.Kind.GROUPS);
   }
@@ -297,6 +297,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   @Override
   public void close() {
     account.close();
+    expiry.close();
   }
 
   @Override

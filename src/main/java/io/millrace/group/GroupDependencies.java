@@ -18,6 +18,7 @@ import java.util.function.Supplier;
  * @param rights of members that ACLs bind
  * @param rebalances is told of them before they are committed
  * @param memory the node's
+ * @param idleGroups shared by the node's coordinators
  */
 public record GroupDependencies(
     SettingValues settings,
@@ -27,8 +28,31 @@ public record GroupDependencies(
     Supplier<UUID> ids,
     ReadRights rights,
     RebalanceListener rebalances,
-    StateMemory memory) {
+    StateMemory memory,
+    IdleGroups idleGroups) {
   public GroupDependencies {
     assignors = List.copyOf(assignors);
+  }
+
+  /** The dependencies that all coordinators of one node share. */
+  public GroupDependencies(
+      SettingValues settings,
+      SubscriptionCodec subscriptions,
+      List<PartitionAssignor> assignors,
+      TaskAssignor taskAssignor,
+      Supplier<UUID> ids,
+      ReadRights rights,
+      RebalanceListener rebalances,
+      StateMemory memory) {
+    this(
+        settings,
+        subscriptions,
+        assignors,
+        taskAssignor,
+        ids,
+        rights,
+        rebalances,
+        memory,
+        new IdleGroups());
   }
 }

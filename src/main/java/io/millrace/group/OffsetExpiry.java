@@ -1,7 +1,7 @@
 package io.millrace.group;
 
 import io.millrace.model.PartitionId;
-import io.millrace.model.TopicName;
+import io.millrace.model.config.GroupSettings;
 import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.ImageChanges;
@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +20,28 @@ import org.jspecify.annotations.Nullable;
  * last in use, or when their topic is deleted, and deletes groups that have neither members nor
  * offsets left. An offset that an open transaction is about to replace is in use: its tombstone
  * would be later than the new offset, and delete it as well.
+ *
+ * <p>If nobody has set that retention, it applies only to the {@link AbandonedGroups}.
  */
 final class OffsetExpiry {
+  private static final long NEVER = Long.MAX_VALUE;
+  private static final long BUILT_IN_MS =
+      TimeUnit.MINUTES.toMillis(GroupSettings.OFFSETS_RETENTION_MINUTES.defaultValue());
+
   private final Groups groups;
   private final Offsets offsets;
   private final GroupAges ages;
   private final GroupConfig config;
+  private final AbandonedGroups abandoned;
   private final Timers.Timer nextCheck;
 
-  OffsetExpiry(Groups groups, Offsets offsets, GroupAges ages, GroupContext context) {
+  OffsetExpiry(
+      Groups groups,
+      Offsets offsets,
+      GroupAges ages,
+      GroupContext context,
+      GroupDependencies parts) {
+    this.abandoned = new AbandonedGroups(groups, offsets, ages, parts);
     this.ages = ages;
     this.groups = groups;
     this.offsets = offsets;
@@ -40,7 +54,12 @@ final class OffsetExpiry {
    */
   void start(GroupBatch batch) {
     deleteOrphans(batch);
+    abandoned.announce(allGroupIds());
     scheduleNext(batch);
+  }
+
+  void close() {
+    abandoned.close();
   }
 
   private void deleteOrphans(GroupBatch batch) {
@@ -68,8 +87,22 @@ final class OffsetExpiry {
   private void check(GroupBatch batch) {
     long retentionMs =
         new ClusterRetention(batch.image()).offsetsRetentionMs(config.offsetsRetentionMs());
-    for (String groupId : allGroupIds()) {
-      checkGroup(batch, groupId, retentionMs);
+    // The built-in value of a node that has none keeps more than a shorter one of this node.
+    boolean isGiven =
+        config.isOffsetsRetentionGiven()
+            && (retentionMs != BUILT_IN_MS || config.offsetsRetentionMs() == BUILT_IN_MS);
+    Set<String> all = allGroupIds();
+    Set<String> expiring = isGiven ? all : abandoned.choose(all, batch.judgeMs(), retentionMs);
+    boolean isShort = abandoned.isMemoryShort();
+    for (String groupId : all) {
+      Group group = groups.find(groupId);
+      boolean expires = expiring.contains(groupId);
+      boolean isActive = group != null && group.hasMembers();
+      checkGroup(
+          batch,
+          groupId,
+          expires ? retentionMs : NEVER,
+          expires || (isShort && isActive) ? retentionMs : NEVER);
     }
     scheduleNext(batch);
   }
@@ -81,7 +114,11 @@ final class OffsetExpiry {
     return groupIds;
   }
 
-  private void checkGroup(GroupBatch batch, String groupId, long retentionMs) {
+  /**
+   * @param subscriptionsMs the retention of subscriptions to topics that are missing or unread
+   */
+  private void checkGroup(
+      GroupBatch batch, String groupId, long retentionMs, long subscriptionsMs) {
     Group group = groups.find(groupId);
     Map<PartitionId, OffsetCommitValue> positions = offsets.of(groupId);
     Set<PartitionId> unstable = offsets.unstable(groupId);
@@ -98,7 +135,7 @@ final class OffsetExpiry {
           }
         });
     expired.forEach(partition -> Offsets.delete(batch, groupId, partition));
-    ages.expireMissingTopics(batch, groupId, retentionMs);
+    ages.expireMissingTopics(batch, groupId, subscriptionsMs);
     if ((group != null && (group.hasMembers() || group.isKeptEmpty()))
         || expired.size() < positions.size()
         || !unstable.isEmpty()) {
@@ -117,15 +154,18 @@ final class OffsetExpiry {
 
   private static boolean isExpired(
       @Nullable Group group, OffsetCommitValue position, long nowMs, long retentionMs) {
-    TopicName topic = position.topic();
-    if (group != null && group.hasMembers() && group.isSubscribedTo(topic)) {
-      return false;
-    }
-    OptionalLong unusedSinceMs =
-        group == null
-            ? OptionalLong.of(position.commitTimestampMs())
-            : group.offsetRules().unusedSinceMs(position);
+    OptionalLong unusedSinceMs = unusedSinceMs(group, position);
     return unusedSinceMs.isPresent() && nowMs - unusedSinceMs.getAsLong() >= retentionMs;
+  }
+
+  /** The time of an offset's last use; empty while it is in use. */
+  static OptionalLong unusedSinceMs(@Nullable Group group, OffsetCommitValue position) {
+    if (group == null) {
+      return OptionalLong.of(position.commitTimestampMs());
+    }
+    return group.hasMembers() && group.isSubscribedTo(position.topic())
+        ? OptionalLong.empty()
+        : group.offsetRules().unusedSinceMs(position);
   }
 
   private void scheduleNext(GroupBatch batch) {

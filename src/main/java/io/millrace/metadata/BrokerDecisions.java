@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.RuleResult.Grant;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
@@ -16,6 +17,7 @@ import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeRemoval;
+import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -348,6 +350,20 @@ public final class BrokerDecisions {
   /** The news in a heartbeat about its broker's retention and clock; empty if there is none. */
   List<MetadataRecord> declarations(HeartbeatRequest request, long wallClockMs) {
     return retention.onHeartbeat(latest(), request, wallClockMs).stream().toList();
+  }
+
+  /** Stores the retention that a single node was started with, as a heartbeat does in a cluster. */
+  Decision<Integer> declareAlone(NodeId node, Map<String, String> started) {
+    Optional<MetadataRecord> record =
+        latest().supports(Feature.SAFE_OPERATIONS)
+            ? RetentionRules.declare(latest(), node, new NodeRetention(started, false))
+            : Optional.empty();
+    return controller.decide(new Grant<>(record.stream().toList(), next -> 0));
+  }
+
+  /** Stores the retention of topics with a key index that lack one; part of {@link #maintain}. */
+  Decision<Integer> keepRows() {
+    return parts().repeating(() -> maintenance.keepRows(latest()));
   }
 
   /** Proposes {@link #elections} or {@link #declarations} that were found just now. */

@@ -20,11 +20,15 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TransactionSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ClusterRetention;
+import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.NodeSettings;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The rules for changes of broker settings, and the records that they write. The result is the
@@ -58,24 +62,36 @@ final class BrokerSettingRules {
     node.ifPresent(image::requireBroker);
     Map<String, String> now = image.storedSettings().of(node);
     Map<String, String> changes = LiveSettings.checked(requested, node.isPresent());
+    Map<NodeId, NodeRetention> confirmed = new ClusterRetention(image).confirming(changes.keySet());
+    ClusterImage next =
+        node.isEmpty()
+            ? new ClusterRetention(image).afterChange(changes)
+            : image.withStoredSettings(image.storedSettings().with(node, changes));
+    Set<String> held = new HashSet<>();
+    image.retention().values().forEach(each -> held.addAll(each.unconfirmed().keySet()));
+    held.retainAll(changes.keySet());
     changes
         .entrySet()
         .removeIf(each -> each.getValue().equals(now.getOrDefault(each.getKey(), "")));
-    if (changes.isEmpty()) {
-      return new Grant<>(List.of(), next -> 0);
+    if (changes.isEmpty() && confirmed.isEmpty()) {
+      return new Grant<>(List.of(), same -> 0);
     }
-    ClusterImage next = image.withStoredSettings(image.storedSettings().with(node, changes));
     checkLogLevels(next.storedSettings().of(node));
     checkTogether(next, changes);
     NodeSettings changed = settings.at(next);
     image.topics().forEach(topic -> settings.checkRetention(topic, changed.ofTopic(topic)));
     List<MetadataRecord> records = new ArrayList<>();
-    records.add(new BrokerSettingsChanged(node, changes));
+    if (!changes.isEmpty()) {
+      records.add(new BrokerSettingsChanged(node, changes));
+    }
+    // After the new value, which may keep more than the one that is confirmed.
+    confirmed.forEach((id, each) -> records.add(new MetadataRecord.RetentionDeclared(id, each)));
     if (changes.containsKey(TopicDefaults.brokerWide(TopicSettings.MIN_INSYNC_REPLICAS))) {
       // First, so that no replica is still eligible when leaders commit without it.
       records.addAll(0, new EligibilityRules(settings).onDefaultChanged(image, next).records());
     }
-    return new Grant<>(records, done -> changes.size());
+    held.removeAll(changes.keySet());
+    return new Grant<>(records, done -> changes.size() + held.size());
   }
 
   private static void checkLogLevels(Map<String, String> values) {

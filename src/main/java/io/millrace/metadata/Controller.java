@@ -7,6 +7,7 @@ import io.millrace.model.StateMemory;
 import io.millrace.model.StateMemory.Kind;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
+import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
@@ -46,6 +47,7 @@ public final class Controller {
   private final TierRules tiers;
   private final BrokerDecisions brokers;
   private final StateMemory memory;
+  private final Map<String, String> startedRetention;
   private final DecisionParts parts = new DecisionParts(this);
   private MetadataState committed = MetadataState.empty();
   private MetadataState latest = committed;
@@ -71,6 +73,7 @@ public final class Controller {
   public Controller(
       SettingValues start, RandomGenerator random, StateMemory memory, boolean ignoresCase) {
     this.memory = memory;
+    this.startedRetention = RetentionSettings.of(start.given());
     this.settings = new NodeSettings(start, () -> latest.cluster());
     this.topics = new TopicRules(settings, random, ignoresCase);
     this.groups = new GroupSettingRules(settings);
@@ -158,6 +161,11 @@ public final class Controller {
    */
   public Decision<BrokerImage> registerBroker(NodeId nodeId) {
     return decide(RegistrationRules.registerAlone(latest, nodeId));
+  }
+
+  /** Stores the retention that the broker of a single-node cluster was started with. */
+  public Decision<Integer> declareRetention(NodeId nodeId) {
+    return brokers.declareAlone(nodeId, startedRetention);
   }
 
   /** The decisions on brokers and replica placement. */

@@ -132,7 +132,9 @@ public final class ControllerDriver implements MetadataLog.Listener {
             broker ->
                 execute(decider -> decider.brokers().raiseVersion())
                     .thenCompose(raised -> execute(Controller::makeKeys))
-                    .thenApply(made -> broker));
+                    .thenCompose(made -> execute(decider -> decider.declareRetention(broker.id())))
+                    .thenCompose(declared -> execute(decider -> decider.brokers().keepRows()))
+                    .thenApply(kept -> broker));
   }
 
   /**

@@ -8,8 +8,10 @@ import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingSource;
+import io.millrace.model.config.TableRetention;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.QuorumImage;
 import java.util.List;
@@ -74,6 +76,7 @@ final class MaintenanceRules {
             () -> access.makeKeys(image),
             () -> of(recovery.elections(image)),
             () -> changeVoters(image),
+            () -> keepRows(image),
             () -> moves.withIntent(state, plan(new PlanInput(image, isCalm)))));
   }
 
@@ -147,6 +150,24 @@ final class MaintenanceRules {
             raised,
             new MetadataRecord.BrokerSettingsChanged(Optional.empty(), Map.of(waits.name(), "0")))
         : List.of(raised);
+  }
+
+  /**
+   * Stores the {@link TableRetention} of topics that lack it, such as those of earlier releases. A
+   * default that only another node has counts as given: this node may have lost its settings file.
+   */
+  Grant<Integer> keepRows(ClusterImage image) {
+    List<MetadataRecord> records =
+        image.topics().stream()
+            .filter(topic -> settings.lacksTableRetention(topic.name(), topic.settings()))
+            .filter(topic -> topic.readOnlyMirror().isEmpty())
+            .<MetadataRecord>map(
+                topic ->
+                    new MetadataRecord.TopicSettingsChanged(topic.id(), TableRetention.UNLIMITED))
+            .toList();
+    return records.isEmpty() || new ClusterRetention(image).hasGivenRetentionMs()
+        ? none()
+        : new Grant<>(records, done -> records.size());
   }
 
   /** Drained, and stopped since. */

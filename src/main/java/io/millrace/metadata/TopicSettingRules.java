@@ -11,9 +11,11 @@ import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
+import io.millrace.model.config.TableRetention;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.TopicImage;
 import java.util.Map;
 
 /**
@@ -40,6 +42,7 @@ final class TopicSettingRules {
     if (StateTopics.holdsState(name, now) || StateTopics.holdsState(name, now.with(changes))) {
       keepState(name, now, changes);
     }
+    keepRows(state, name, now, changes);
     if (!name.isInternal() && changes.containsKey(TopicSettings.MAX_MESSAGE_BYTES.name())) {
       checkMessageSize(now.with(changes).get(TopicSettings.MAX_MESSAGE_BYTES));
     }
@@ -99,6 +102,17 @@ final class TopicSettingRules {
           ErrorCode.INVALID_CONFIG,
           "%s, which the server must be able to write; its %s must be at least %s"
               .formatted(StateTopics.describe(name), size, size.defaultValue()));
+    }
+  }
+
+  /** Adds the {@link TableRetention}, except to a mirror, which has that of its source. */
+  private void keepRows(
+      MetadataState state, TopicName name, SettingValues now, Map<String, String> changes) {
+    SettingValues next = now.with(changes);
+    if (!next.isGiven(TopicSettings.RETENTION_MS)
+        && (broker.lacksTableRetention(name, now) || broker.lacksTableRetention(name, next))
+        && state.cluster().topic(name).flatMap(TopicImage::readOnlyMirror).isEmpty()) {
+      changes.putAll(TableRetention.UNLIMITED);
     }
   }
 

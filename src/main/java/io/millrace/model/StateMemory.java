@@ -281,6 +281,19 @@ public final class StateMemory {
     return usedBytes() > limitBytes - limitBytes / 5;
   }
 
+  /**
+   * This node's part of the bytes that unused groups are to release, so that a quarter of the
+   * budget stays free. It is 0 if they take too little to make a difference.
+   */
+  public long groupBytesToRelease() {
+    long limitBytes = limitBytes();
+    long excessBytes = usedBytes() - (limitBytes - limitBytes / 4);
+    long groupBytes = bytes(Kind.GROUPS);
+    return excessBytes <= 0 || isSlight(groupBytes)
+        ? 0
+        : (long) Math.ceil((double) excessBytes * groupBytes / (groupBytes + otherBytes));
+  }
+
   /** Registers the gauges. */
   public void measure(Metrics metrics) {
     for (Kind kind : Kind.values()) {

@@ -8,8 +8,9 @@ import io.millrace.model.config.TopicSettings;
  *
  * @param fromOffset the log has retention.bytes from this offset on; 0 if it is smaller
  * @param fromTimeMs older records have expired
+ * @param agesFromAppend see {@link TopicSettings#agesFromAppend}
  */
-public record RetainedRange(long fromOffset, long fromTimeMs) {
+public record RetainedRange(long fromOffset, long fromTimeMs, boolean agesFromAppend) {
   public static RetainedRange of(
       SettingValues topic, long startOffset, long sizeBytes, long nowMs) {
     long maxAgeMs = TopicSettings.queueRetentionMs(topic);
@@ -19,6 +20,8 @@ public record RetainedRange(long fromOffset, long fromTimeMs) {
             && maxBytes >= 0
             && sizeBytes >= maxBytes;
     return new RetainedRange(
-        isFull ? startOffset : 0, maxAgeMs < 0 ? Long.MIN_VALUE : nowMs - maxAgeMs);
+        isFull ? startOffset : 0,
+        maxAgeMs < 0 ? Long.MIN_VALUE : nowMs - maxAgeMs,
+        TopicSettings.agesFromAppend(topic));
   }
 }

@@ -51,7 +51,8 @@ public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdat
     }
     long end = pointer.endOffset();
     long nowMs = node.retentionNowMs();
-    List<SegmentSummary> all = new ArrayList<>(parts.stream().map(ManifestCheck::summary).toList());
+    List<SegmentSummary> all =
+        new ArrayList<>(parts.stream().map(part -> summary(part, settings)).toList());
     all.add(new SegmentSummary(end, end, localBytes, SegmentSummary.NO_TIMESTAMP));
     int count =
         Retention.decide(all, limits(settings, neededOffset), pointer.startOffset(), end, nowMs)
@@ -78,8 +79,11 @@ public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdat
         : new RetentionLimits(-1, -1);
   }
 
-  private static SegmentSummary summary(Manifest.Part part) {
-    long newestMs = part.newestTimestampMs() < 0 ? part.writtenMs() : part.newestTimestampMs();
+  private static SegmentSummary summary(Manifest.Part part, SettingValues settings) {
+    long newestMs =
+        part.newestTimestampMs() < 0 || TopicSettings.agesFromAppend(settings)
+            ? Math.max(part.newestTimestampMs(), part.writtenMs())
+            : part.newestTimestampMs();
     return new SegmentSummary(part.baseOffset(), part.nextOffset(), part.sizeBytes(), newestMs);
   }
 }

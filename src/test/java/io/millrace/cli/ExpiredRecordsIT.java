@@ -38,6 +38,8 @@ class ExpiredRecordsIT {
             data,
             "event.loops",
             "1",
+            "topic.defaults.retention.ms",
+            "7d",
             "kafka.port",
             "0",
             "transaction.state.log.num.partitions",

@@ -92,6 +92,17 @@ final class CoordinatorDriver {
     reload();
   }
 
+  /** Another coordinator of the same node, with the same topics and a log of its own. */
+  CoordinatorDriver(CoordinatorDriver sibling) {
+    this.parts = sibling.parts;
+    this.image = sibling.image;
+    reload();
+  }
+
+  StateMemory memory() {
+    return parts.memory();
+  }
+
   /**
    * Another coordinator takes over, and knows only what was kept: what was not committed is lost.
    */

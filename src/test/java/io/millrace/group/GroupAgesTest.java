@@ -28,7 +28,8 @@ class GroupAgesTest {
   private static final TopicName LATER = new TopicName("later");
   private static final long DAY_MS = 24 * 60 * 60 * 1_000L;
 
-  private final CoordinatorDriver driver = new CoordinatorDriver();
+  private final CoordinatorDriver driver =
+      new CoordinatorDriver(Map.of("offsets.retention.minutes", "10080"));
   private TopicImage model;
 
   @BeforeEach

@@ -28,7 +28,13 @@ class GroupGrowthTest {
 
   private final Coordination coordination =
       new Coordination(
-          Map.of("state.memory.bytes", "100000", "group.initial.rebalance.delay.ms", "0"));
+          Map.of(
+              "state.memory.bytes",
+              "100000",
+              "group.initial.rebalance.delay.ms",
+              "0",
+              "offsets.retention.minutes",
+              "10080"));
   private final StateMemory memory = coordination.memory();
 
   GroupGrowthTest() {

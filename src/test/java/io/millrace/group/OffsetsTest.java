@@ -30,7 +30,8 @@ class OffsetsTest {
   private static final long RETENTION_MS = 7 * DAY_MS;
   private static final long CHECK_MS = 600_000;
 
-  private final CoordinatorDriver driver = new CoordinatorDriver();
+  private final CoordinatorDriver driver =
+      new CoordinatorDriver(Map.of("offsets.retention.minutes", "10080"));
   private final ClassicClient member = new ClassicClient(driver, "g", "one");
 
   private void memberStable() {

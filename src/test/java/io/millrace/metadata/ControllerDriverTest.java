@@ -49,7 +49,7 @@ class ControllerDriverTest {
         .isCompletedWithValueMatching(
             broker -> broker.id().equals(NODE) && broker.incarnation() == 1 && !broker.fenced());
     assertThat(log.state.cluster().clusterId()).isEqualTo("clusterA");
-    assertThat(versionsSeen).containsExactly(0L, 1L, 2L, 3L, 4L);
+    assertThat(versionsSeen).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
   }
 
   @Test

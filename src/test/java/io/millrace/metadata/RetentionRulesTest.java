@@ -3,6 +3,7 @@ package io.millrace.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.TopicId;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.SettingValues;
@@ -13,8 +14,11 @@ import io.millrace.model.image.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RetentionRulesTest {
@@ -151,6 +155,85 @@ class RetentionRulesTest {
     // then
     assertThat(alone).containsExactly(ONE);
     assertThat(retention().clocksAhead()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "retention.ms, -1, 1000, -1",
+    "retention.bytes, 5000, 1000, 5000",
+    "cleanup.policy, compact, delete, none",
+    "delete.retention.ms, 5000, 1000, 5000"
+  })
+  void shouldHoldAShorterDefaultOfAllNodesUntilItIsConfirmed(
+      String setting, String earlier, String later, String meanwhile) {
+    // given
+    String name = "topic.defaults." + setting;
+    NodeSettings node =
+        new NodeSettings(BrokerSettings.of(Map.of(name, later)), () -> rules.state().cluster());
+    rules.brokers(ONE, TWO);
+    rules.topic(List.of(ONE, TWO));
+    List.of(ONE, TWO).forEach(each -> heartbeat(each, NOW_MS, Map.of(name, earlier)));
+
+    // when
+    List.of(ONE, TWO, ONE).forEach(each -> heartbeat(each, NOW_MS, Map.of(name, later)));
+
+    // then
+    assertThat(node.topicDefaults().given()).containsEntry(setting, meanwhile);
+    assertThat(
+            rules.take(
+                rules.controller.alterBrokerSettings(Optional.empty(), Map.of(name, ""), false)))
+        .isEqualTo(1);
+    heartbeat(ONE, NOW_MS, Map.of(name, later));
+    assertThat(node.topicDefaults().given()).containsEntry(setting, later);
+  }
+
+  @Test
+  void shouldNeedNoConfirmationIfNoTopicFollowsTheDefault() {
+    // given
+    rules.brokers(ONE);
+    heartbeat(ONE, NOW_MS, Map.of());
+
+    // when
+    heartbeat(ONE, NOW_MS, Map.of("topic.defaults.retention.ms", "5"));
+
+    // then
+    assertThat(retention().declared().values())
+        .singleElement()
+        .satisfies(node -> assertThat(node.unconfirmed()).isEmpty());
+  }
+
+  @Test
+  void shouldStoreTheRetentionOfAnEarlierTableUnlessAnotherNodeGivesADefault() {
+    // given: the record of an earlier release's controller
+    rules.brokers(ONE, TWO);
+    rules.topic(List.of(ONE, TWO));
+    TopicId id = rules.partitionId().topicId();
+    rules.decide(
+        brokers ->
+            brokers.propose(
+                List.of(
+                    new MetadataRecord.TopicSettingsChanged(
+                        id, Map.of("key.index.enable", "true")))));
+    List<Boolean> stored = new ArrayList<>();
+
+    // when
+    for (Map<String, String> ofOther :
+        List.of(Map.of("topic.defaults.retention.ms", "5"), Map.<String, String>of())) {
+      heartbeat(TWO, NOW_MS, ofOther);
+      // Each round does one kind of task.
+      IntStream.range(0, 3).forEach(round -> rules.maintain());
+      stored.add(
+          rules
+              .state()
+              .cluster()
+              .topic(id)
+              .orElseThrow()
+              .settings()
+              .isGiven(TopicSettings.RETENTION_MS));
+    }
+
+    // then
+    assertThat(stored).containsExactly(false, true);
   }
 
   @Test

@@ -182,7 +182,7 @@ final class TopicSettingRulesTest {
   @CsvSource({"true", "false"})
   void shouldWriteTheSettingOfTheKeyIndexOnceAllNodesKnowIt(String value) {
     // given
-    Map<String, String> changes = Map.of("key.index.enable", value);
+    Map<String, String> changes = Map.of("key.index.enable", value, "retention.ms", "5");
 
     // then
     assertThat(rules.changes(version(7), FLIGHTS, NOTHING_SET, changes)).isEqualTo(changes);

@@ -16,6 +16,7 @@ import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TableRetention;
 import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
@@ -122,7 +123,7 @@ final class TopicPlanner {
     noteOutcome(present.name(), own);
   }
 
-  /** A topic's wanted settings, with those that the server stores by itself for a tiered topic. */
+  /** A topic's wanted settings, with those that the server stores by itself. */
   private Map<String, String> withPinned(Topic topic, TopicDetails present) {
     String tiered = TopicSettings.REMOTE_STORAGE_ENABLE.name();
     String policy = TopicSettings.CLEANUP_POLICY.name();
@@ -131,6 +132,12 @@ final class TopicPlanner {
         && "true".equals(wanted.computeIfAbsent(tiered, absent -> "true"))) {
       wanted.computeIfAbsent(policy, present.settings()::get);
       wanted.computeIfAbsent(TopicSettings.REMOTE_BACKUP_ONLY.name(), present.settings()::get);
+    }
+    String index = TopicSettings.KEY_INDEX_ENABLE.name();
+    if ("true"
+            .equals(wanted.getOrDefault(index, plan.prunes() ? "" : present.settings().get(index)))
+        && present.settings().entrySet().containsAll(TableRetention.UNLIMITED.entrySet())) {
+      TableRetention.UNLIMITED.forEach(wanted::putIfAbsent);
     }
     return wanted;
   }

@@ -5,6 +5,8 @@ import static io.millrace.model.config.ClusterSettings.CLUSTER_SEEDS;
 
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.RetentionSettings;
+import io.millrace.model.config.TopicDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ final class FolderChanges {
     List<SettingsEdit> edits = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     List<PlannedNode> restarted = new ArrayList<>();
+    Set<String> shortened = new LinkedHashSet<>();
     for (PlannedNode node : plan.nodes()) {
       if (Files.notExists(file(node))) {
         notes.add(
@@ -48,6 +51,7 @@ final class FolderChanges {
       SettingsEdit edit = new SettingsEdit(file(node), reader);
       Map<String, String> former = NodeSettings.values(before, node);
       Map<String, String> wanted = NodeSettings.values(plan, node);
+      Map<String, String> earlier = edit.values();
       for (String name : names) {
         Optional<String> value = Optional.ofNullable(wanted.get(name));
         if (edit.has(name, value)) {
@@ -67,6 +71,8 @@ final class FolderChanges {
         edit.put(name, value);
         restarted.add(node);
       }
+      RetentionSettings.shortenedDefaults(earlier, edit.values())
+          .forEach(setting -> shortened.add(TopicDefaults.brokerWide(setting)));
       removeSeeds(edit, before, plan, node);
       edits.add(edit);
     }
@@ -74,6 +80,12 @@ final class FolderChanges {
       report.accept((edit.save() ? "changed: " : "unchanged: ") + edit.file());
     }
     notes.forEach(report);
+    if (!shortened.isEmpty()) {
+      report.accept(
+          ("warning: topics will retain less, which deletes records. After the restarts, preview"
+                  + " that with 'millrace config unset %s --dry-run', and confirm it without --dry-run")
+              .formatted(String.join(" ", shortened)));
+    }
     return restarted.stream().distinct().toList();
   }
 

@@ -17,7 +17,7 @@ import io.millrace.model.config.LiveSettings;
 import io.millrace.model.config.RetentionChange;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicHints;
-import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -28,7 +28,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
@@ -85,13 +84,10 @@ public final class PreviewAdmin {
   /** Previews a change of the cluster's settings, which has the defaults of topics. */
   public Future<List<DeletionPreview>> ofClusterSettings(Map<String, String> changes) {
     access.require(Operation.ALTER_CONFIGS);
-    ClusterImage image = services.image();
     NodeSettings next =
         settings.at(
-            image.withStoredSettings(
-                image
-                    .storedSettings()
-                    .with(Optional.empty(), LiveSettings.checked(changes, false))));
+            new ClusterRetention(services.image())
+                .afterChange(LiveSettings.checked(changes, false)));
     return count(
             access.topics(Operation.ALTER_CONFIGS).stream()
                 .flatMap(topic -> shortening(topic, next.ofTopic(topic)))
@@ -148,7 +144,8 @@ public final class PreviewAdmin {
   }
 
   private Stream<Change> shortening(TopicImage topic, SettingValues next) {
-    RetentionChange retention = settings.checkRetention(topic, next);
+    RetentionChange retention =
+        settings.checkRetention(topic, next).withOldTimestamps(settings.ofTopic(topic), next);
     return retention.keepsLess()
         ? Stream.of(new Change(topic, retention, partition -> 0))
         : Stream.empty();

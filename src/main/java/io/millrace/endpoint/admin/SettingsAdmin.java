@@ -16,6 +16,7 @@ import io.millrace.model.config.SettingsReport.Entry;
 import io.millrace.model.config.SettingsReport.Value;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.StoredSettings;
 import io.vertx.core.Future;
@@ -84,11 +85,13 @@ public final class SettingsAdmin {
     private final StoredSettings stored;
     private final Reports<StartReport> starts;
     private final List<NodeId> nodes;
+    private final Map<NodeId, NodeRetention> retention;
     private final Map<NodeId, NodeSettings> inForce = new HashMap<>();
 
     Description(ClusterImage image, Optional<NodeId> only, Reports<StartReport> starts) {
       this.stored = image.storedSettings();
       this.starts = starts;
+      this.retention = image.retention();
       this.nodes =
           only.map(List::of)
               .orElseGet(() -> image.brokers().stream().map(BrokerImage::id).toList());
@@ -168,6 +171,11 @@ public final class SettingsAdmin {
           level.source() == SettingSource.START
               ? start.origins().getOrDefault(setting.name(), "")
               : "";
+      if (level.source() == SettingSource.OTHER_NODE
+          && retention.containsKey(node)
+          && retention.get(node).unconfirmed().containsKey(setting.name())) {
+        origin = "an earlier start keeps more";
+      }
       return Optional.of(new Value(List.of(), level.text(), level.source(), origin));
     }
   }

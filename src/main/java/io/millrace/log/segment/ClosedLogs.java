@@ -78,9 +78,13 @@ public final class ClosedLogs {
     }
   }
 
-  /** The newest timestamp in a segment. The file's time stands in for those that are unknown. */
-  public static long newestTimestampMs(Disk disk, Path directory, long baseOffset)
-      throws IOException {
+  /**
+   * The newest timestamp in a segment. The file's time stands in for those that are unknown.
+   *
+   * @param countsAppend whether the file's time counts in any case, if it is later
+   */
+  public static long newestTimestampMs(
+      Disk disk, Path directory, long baseOffset, boolean countsAppend) throws IOException {
     Path path = SegmentFiles.log(directory, baseOffset);
     try (DiskFile file = disk.open(path, false)) {
       BatchScanner scanner = BatchScanner.headersOnly(file, 0, file.size(), baseOffset);
@@ -88,7 +92,7 @@ public final class ClosedLogs {
       while (scanner.next() == Step.BATCH) {
         newestMs = Math.max(newestMs, BatchHeader.maxTimestampMs(scanner.header(), 0));
       }
-      return newestMs == Segment.NO_TIMESTAMP || !scanner.damage().isEmpty()
+      return countsAppend || newestMs == Segment.NO_TIMESTAMP || !scanner.damage().isEmpty()
           ? Math.max(newestMs, disk.lastModifiedMs(path))
           : newestMs;
     }

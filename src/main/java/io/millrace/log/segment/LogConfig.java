@@ -28,6 +28,7 @@ record LogConfig(
     int indexIntervalBytes,
     int indexBytes,
     long retentionMs,
+    boolean agesFromAppend,
     long retentionBytes,
     long queueRetentionMs,
     CompactionSettings compaction) {
@@ -50,6 +51,7 @@ record LogConfig(
         topic.get(TopicSettings.INDEX_INTERVAL_BYTES),
         topic.get(TopicSettings.SEGMENT_INDEX_BYTES),
         topic.get(TopicSettings.RETENTION_MS),
+        TopicSettings.agesFromAppend(topic),
         topic.get(TopicSettings.RETENTION_BYTES),
         topic.get(TopicSettings.QUEUE_RETENTION_MS),
         compaction);

@@ -1,6 +1,5 @@
 package io.millrace.log.segment;
 
-import io.millrace.log.Disk;
 import io.millrace.log.LogTask;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.retention.Retention;
@@ -84,7 +83,7 @@ final class SegmentRetention {
               ? state.segments().active().firstTimestampMs()
               : Segment.NO_TIMESTAMP;
       return Math.min(
-          expires ? after(newestMs(state.disk(), first), config.retentionMs()) : Long.MAX_VALUE,
+          expires ? after(newestMs(first), config.retentionMs()) : Long.MAX_VALUE,
           firstMs == Segment.NO_TIMESTAMP ? Long.MAX_VALUE : after(firstMs, config.segmentMs()));
     } catch (IOException e) {
       return 0; // The next pass reads the same, and reports the failure.
@@ -195,22 +194,25 @@ final class SegmentRetention {
     for (Segment segment : state.segments().all()) {
       summaries.add(
           new SegmentSummary(
-              segment.baseOffset(),
-              segment.nextOffset(),
-              segment.sizeBytes(),
-              newestMs(state.disk(), segment)));
+              segment.baseOffset(), segment.nextOffset(), segment.sizeBytes(), newestMs(segment)));
     }
     return summaries;
   }
 
   /**
-   * The newest timestamp of a segment; that of the file if no record has one, so that the records
-   * expire some day.
+   * The time from which a segment's age counts: its newest timestamp. The time of its file stands
+   * in if no record has one, or for the append. It is read only if it can matter.
    */
-  private static long newestMs(Disk disk, Segment segment) throws IOException {
+  private long newestMs(Segment segment) throws IOException {
+    LogConfig config = state.config();
     long newest = segment.newestTimestampMs();
-    return newest == Segment.NO_TIMESTAMP && segment.sizeBytes() > 0
-        ? disk.lastModifiedMs(segment.log().path())
+    boolean needsFileTime =
+        newest == Segment.NO_TIMESTAMP
+            || (config.agesFromAppend()
+                && config.compaction().deletes()
+                && state.retentionClock().nowMs() - newest >= config.retentionMs());
+    return needsFileTime && segment.sizeBytes() > 0
+        ? Math.max(newest, state.disk().lastModifiedMs(segment.log().path()))
         : newest;
   }
 }

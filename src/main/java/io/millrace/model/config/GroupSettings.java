@@ -75,7 +75,9 @@ public final class GroupSettings {
                   + " counts them.");
   public static final Setting<Integer> OFFSETS_RETENTION_MINUTES =
       Setting.integer("offsets.retention.minutes", 10_080, 1, Integer.MAX_VALUE)
-          .doc("How long committed offsets are kept after the group became empty.");
+          .doc(
+              "How long an empty group's offsets are kept. If not set, they are kept longer, until"
+                  + " state.memory.bytes runs short.");
   public static final Setting<Integer> OFFSETS_RETENTION_CHECK_INTERVAL_MS =
       Setting.integer("offsets.retention.check.interval.ms", 600_000, 1, Integer.MAX_VALUE)
           .doc("Interval at which expired offsets are removed.");

@@ -30,6 +30,19 @@ public record RetentionChange(long maxAgeMs, long maxBytes, boolean compacts, bo
             && !after.get(TopicSettings.REMOTE_STORAGE_ENABLE));
   }
 
+  /**
+   * This change, with the records that only their late append has kept. Even a longer retention
+   * deletes those, once it is given. Only a preview can tell whether a topic has any.
+   */
+  public RetentionChange withOldTimestamps(SettingValues before, SettingValues after) {
+    return maxAgeMs < 0
+            && TopicSettings.agesFromAppend(before)
+            && !TopicSettings.agesFromAppend(after)
+        ? new RetentionChange(
+            TopicSettings.queueRetentionMs(after), maxBytes, compacts, leavesStore)
+        : this;
+  }
+
   public boolean keepsLess() {
     return maxAgeMs >= 0 || maxBytes >= 0 || compacts || leavesStore;
   }

@@ -101,6 +101,16 @@ public final class RetentionSettings {
     return longer;
   }
 
+  /** The topic settings whose defaults keep less by the later of two sets of broker settings. */
+  public static List<Setting<?>> shortenedDefaults(
+      Map<String, String> earlier, Map<String, String> later) {
+    Map<String, String> longer = longerThan(later, List.of(of(earlier)));
+    return ALL.stream()
+        .filter(kind -> !kind.prefix().isEmpty() && longer.containsKey(kind.name()))
+        .<Setting<?>>map(Kind::setting)
+        .toList();
+  }
+
   /** The longest time for which one of these nodes keeps offsets; 0 if there is no node. */
   public static long offsetsRetentionMs(Collection<Map<String, String>> nodes) {
     return TimeUnit.MINUTES.toMillis(OFFSETS.longest(nodes).orElse(0));

@@ -10,7 +10,10 @@ public enum SettingSource {
   NODE,
   /** Set for the cluster while it ran, and kept in the metadata log. */
   CLUSTER,
-  /** Given to another node at its start, and it keeps more; see {@link RetentionSettings}. */
+  /**
+   * Given to another node at its start, or to this one earlier, and it keeps more; see {@link
+   * RetentionSettings}.
+   */
   OTHER_NODE,
   /** Given to this node at its start: in its file, its environment or a flag. */
   START,

@@ -44,7 +44,9 @@ public final class TopicSettings {
   public static final Setting<Long> RETENTION_MS =
       Setting.longInteger("retention.ms", 7 * DAY_MS, -1, Long.MAX_VALUE)
           .in(KEEPING)
-          .doc("Segments whose newest record is older than this are deleted; -1 for never.");
+          .doc(
+              "Segments whose newest record is older than this are deleted; -1 for never. If not"
+                  + " set: from the append, and -1 with a key index.");
   public static final Setting<Long> QUEUE_RETENTION_MS =
       Setting.longInteger("queue.retention.ms", 0, 0, Long.MAX_VALUE)
           .in(KEEPING)
@@ -376,6 +378,14 @@ public final class TopicSettings {
     return retentionMs >= 0 && settings.get(CLEANUP_POLICY).contains(CleanupPolicy.DELETE)
         ? Math.max(retentionMs, settings.get(QUEUE_RETENTION_MS))
         : -1;
+  }
+
+  /**
+   * Whether a record's age counts from its append if that is later than its timestamp. That holds
+   * for the retention that nobody has set, so that it does not delete an import of old records.
+   */
+  public static boolean agesFromAppend(SettingValues settings) {
+    return !settings.isGiven(RETENTION_MS);
   }
 
   /** Whether retention by time waits for queues. */

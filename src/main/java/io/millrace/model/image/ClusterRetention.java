@@ -5,16 +5,21 @@ import io.millrace.model.NodeId;
 import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TransactionSettings;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The retention that counts in a cluster, so that one node with wrong settings or a wrong clock
- * does not delete for all. A single node declares nothing, and trusts its own.
+ * does not delete for all. A single node declares its settings too, so that one start without them
+ * deletes nothing; see {@link NodeRetention}.
  */
 public final class ClusterRetention {
   /** Compaction stops too, since it removes tombstones by time. */
@@ -42,7 +47,12 @@ public final class ClusterRetention {
   }
 
   private boolean isInCluster(NodeId node) {
-    return image.broker(node).filter(broker -> !broker.endpoints().isEmpty()).isPresent();
+    // A single node registers without endpoints.
+    return image
+        .broker(node)
+        .filter(
+            broker -> !broker.endpoints().isEmpty() || !broker.fenced() || image.voters().isEmpty())
+        .isPresent();
   }
 
   /** The declarations of the registered nodes, whether they run or not, ordered by id. */
@@ -58,13 +68,45 @@ public final class ClusterRetention {
         .toList();
   }
 
-  /** The values that count among the nodes; see {@link RetentionSettings}. */
+  /** The values that keep most among those of the nodes' starts; see {@link RetentionSettings}. */
   public Map<String, String> longest() {
-    return RetentionSettings.longest(settings());
+    return RetentionSettings.longest(
+        declared.values().stream().map(NodeRetention::started).toList());
   }
 
   private List<Map<String, String>> settings() {
-    return declared.values().stream().map(NodeRetention::settings).toList();
+    return declared.values().stream()
+        .flatMap(node -> Stream.of(node.settings(), node.started()))
+        .toList();
+  }
+
+  /** Whether some node was started with another default of retention.ms than the built-in one. */
+  public boolean hasGivenRetentionMs() {
+    String name = TopicDefaults.brokerWide(TopicSettings.RETENTION_MS);
+    String builtIn = TopicSettings.RETENTION_MS.defaultText();
+    return declared.values().stream()
+        .anyMatch(node -> !node.started().getOrDefault(name, builtIn).equals(builtIn));
+  }
+
+  /** The declarations that change when the unconfirmed values of these settings are confirmed. */
+  public Map<NodeId, NodeRetention> confirming(Collection<String> names) {
+    Map<NodeId, NodeRetention> changed = new LinkedHashMap<>();
+    declared.forEach((node, retention) -> changed.put(node, retention.confirming(names)));
+    changed.entrySet().removeAll(declared.entrySet());
+    return changed;
+  }
+
+  /**
+   * The image after a change of the cluster's settings. To set or unset a default also confirms the
+   * value that nodes were started with.
+   */
+  public ClusterImage afterChange(Map<String, String> changes) {
+    ClusterImage next =
+        image.withStoredSettings(image.storedSettings().with(Optional.empty(), changes));
+    for (Map.Entry<NodeId, NodeRetention> each : confirming(changes.keySet()).entrySet()) {
+      next = next.withRetention(each.getKey(), each.getValue());
+    }
+    return next;
   }
 
   /** The values of other nodes that keep more than these broker settings. */

@@ -16,6 +16,7 @@ import io.millrace.model.config.SettingScope;
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
+import io.millrace.model.config.TableRetention;
 import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
@@ -107,6 +108,15 @@ public final class NodeSettings {
 
   /** The settings in force for a topic that has these of its own. */
   public SettingValues ofTopic(TopicName name, SettingValues own) {
+    return TableRetention.completed(withDefaults(name, own));
+  }
+
+  /** Whether a topic with these settings of its own has yet to store its {@link TableRetention}. */
+  public boolean lacksTableRetention(TopicName name, SettingValues own) {
+    return own.get(TopicSettings.KEY_INDEX_ENABLE) && TableRetention.isDue(withDefaults(name, own));
+  }
+
+  private SettingValues withDefaults(TopicName name, SettingValues own) {
     return TieredTopics.inForce(
         name,
         own,
@@ -149,12 +159,14 @@ public final class NodeSettings {
     return levelsOfTopicDefault(setting, topicDefaults());
   }
 
-  /** The default of flush.mode depends on the other settings in force. */
+  /** The defaults of flush.mode and retention.ms depend on the other settings in force. */
   private List<SettingLevel> levelsOfTopicDefault(Setting<?> setting, SettingValues inForce) {
     String defaultText =
         setting == TopicSettings.FLUSH_MODE
             ? TopicSettings.FLUSH_MODE.format(FlushModes.defaultOf(inForce))
-            : setting.defaultText();
+            : setting == TopicSettings.RETENTION_MS && TableRetention.isDue(inForce)
+                ? "-1"
+                : setting.defaultText();
     return levels(TopicDefaults.brokerWide(setting), defaultText);
   }
 
@@ -168,7 +180,7 @@ public final class NodeSettings {
                 topicDefaults(),
                 images.get().metadataVersion())
             ? List.of(new SettingLevel(SettingSource.DEFAULT, setting.defaultText()))
-            : levelsOfTopicDefault(setting, ofTopic(topic));
+            : levelsOfTopicDefault(setting, withDefaults(topic.name(), topic.settings()));
     return withOwn(SettingSource.TOPIC, topic.settings(), setting, ofBroker);
   }
 
@@ -246,6 +258,7 @@ public final class NodeSettings {
   private static Values build(Map<SettingSource, Map<String, String>> layers) {
     Map<String, String> given = new HashMap<>();
     layers.values().forEach(layer -> layer.forEach(given::putIfAbsent));
+    removeBuiltInRetention(given, layers);
     Map<String, LogLevel> loggers = new HashMap<>();
     given.forEach(
         (name, text) ->
@@ -261,5 +274,15 @@ public final class NodeSettings {
         topics.with(Map.of(TopicSettings.MESSAGE_TIMESTAMP_BEFORE_MAX_MS.name(), "")),
         OwnGroupSettings.defaults(broker),
         Map.copyOf(loggers));
+  }
+
+  /** Nodes declare the built-in retention like any other, but nobody has given it. */
+  private static void removeBuiltInRetention(
+      Map<String, String> given, Map<SettingSource, Map<String, String>> layers) {
+    String name = TopicDefaults.brokerWide(TopicSettings.RETENTION_MS);
+    if (layers.getOrDefault(SettingSource.OTHER_NODE, Map.of()).containsKey(name)
+        && !layers.getOrDefault(SettingSource.CLUSTER, Map.of()).containsKey(name)) {
+      given.remove(name, TopicSettings.RETENTION_MS.defaultText());
+    }
   }
 }

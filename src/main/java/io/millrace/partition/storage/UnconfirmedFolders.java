@@ -86,7 +86,9 @@ final class UnconfirmedFolders {
     } else {
       List<Long> unread = known.unread();
       long newestMs =
-          Math.max(known.newestMs(), ClosedLogs.newestTimestampMs(disk, path, unread.get(0)));
+          Math.max(
+              known.newestMs(),
+              ClosedLogs.newestTimestampMs(disk, path, unread.get(0), retained.agesFromAppend()));
       surveys.put(
           folder, new Survey(known.endOffset(), newestMs, unread.subList(1, unread.size())));
     }

@@ -1,18 +1,15 @@
 package io.millrace.tier.backup;
 
 import io.millrace.model.Isolation;
-import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.RemoteSettings;
-import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.image.ClusterImage;
-import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
@@ -42,7 +39,6 @@ public final class Backup {
 
   private final ObjectStore store;
   private final ClusterPort cluster;
-  private final NodeId self;
   private final SettingValues settings;
   private final NodeSettings inForce;
   private final long stateBudgetBytes;
@@ -55,13 +51,11 @@ public final class Backup {
   public Backup(
       ObjectStore store,
       ClusterPort cluster,
-      NodeId self,
       SettingValues settings,
       long stateBudgetBytes,
       TimeSource time) {
     this.store = store;
     this.cluster = cluster;
-    this.self = self;
     this.settings = settings;
     this.inForce = new NodeSettings(settings, cluster::image);
     this.stateBudgetBytes = stateBudgetBytes;
@@ -99,9 +93,7 @@ public final class Backup {
     Catalog catalog =
         new Catalog(
             new Catalog.Id(owner, index, time.wallClockMs()),
-            // A single node declares none, and a restore must not shorten them.
-            image.withRetention(
-                self, new NodeRetention(RetentionSettings.of(settings.given()), false)),
+            image,
             positions.stream().flatMap(each -> bounded(each, before, image).stream()).toList(),
             late.stream()
                 .flatMap(

@@ -60,13 +60,7 @@ final class BackupTerm {
     this.node = node;
     this.cluster = new BusClusterPort(context, node);
     this.backup =
-        new Backup(
-            node.store(),
-            cluster,
-            node.self(),
-            node.settings(),
-            node.maxSchemaBytes(),
-            node.time());
+        new Backup(node.store(), cluster, node.settings(), node.maxSchemaBytes(), node.time());
     this.intervalMs = node.settings().get(RemoteSettings.UPLOAD_INTERVAL_MS);
     this.sinceMs = node.time().wallClockMs();
   }

@@ -84,6 +84,21 @@ final class FolderChangesTest {
         .contains(out.resolve("node-2/aws") + ", which remote.storage.s3.credentials.file names");
   }
 
+  @Test
+  void shouldWarnOnlyOfADefaultThatRetainsLess() {
+    // given
+    String name = "topic.defaults.retention.ms";
+    assertThat(setup("--set=" + name + "=30d").out()).doesNotContain("warning");
+
+    // when
+    CommandResult result = setup("--unset=" + name);
+
+    // then
+    assertThat(result.out())
+        .containsOnlyOnce("deletes records")
+        .contains("millrace config unset " + name + " --dry-run");
+  }
+
   private CommandResult setup(String... arguments) {
     return TerminalRun.result(
         Stream.concat(Stream.of("cluster", "setup", "--out", out.toString()), Stream.of(arguments))

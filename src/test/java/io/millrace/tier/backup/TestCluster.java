@@ -64,7 +64,7 @@ class TestCluster implements ClusterPort, TimeSource {
   }
 
   Catalog backUp() throws IOException {
-    return new Backup(store, this, new NodeId(1), SETTINGS, Long.MAX_VALUE, this).write();
+    return new Backup(store, this, SETTINGS, Long.MAX_VALUE, this).write();
   }
 
   Sweep.Result sweep() throws IOException {
