@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
  * The comparison of schemas and frames with the fingerprints of each release. Docs may change.
  *
  * <p>Nodes and clients of different releases talk to each other, and no frame carries its schema.
- * So a released message never changes. Only the unions of the controller's commands and answers may
- * grow at their ends, because a branch is identified by its position.
+ * So a released message never changes. Only the unions of requests and replies of the controller
+ * and the coordinators may grow at their ends, because a branch is identified by its position.
  */
 class ReleasedBaselinesTest {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -40,7 +40,16 @@ class ReleasedBaselinesTest {
 
   /** Messages whose last field is a union of contents, which may grow at its end. */
   private static final List<String> ENVELOPES =
-      List.of("bus/ControllerQuestion.avsc", "bus/ControllerAnswer.avsc");
+      List.of(
+          "bus/ControllerQuestion.avsc",
+          "bus/ControllerAnswer.avsc",
+          "bus/GroupRequest.avsc",
+          "bus/GroupReply.avsc",
+          "bus/TransactionRequest.avsc",
+          "bus/TransactionReply.avsc",
+          "bus/SchemaRequest.avsc",
+          "bus/ShareStateRequest.avsc",
+          "bus/ShareStateReply.avsc");
 
   private final List<String> today = new ArrayList<>();
 

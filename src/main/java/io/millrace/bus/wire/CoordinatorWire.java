@@ -41,22 +41,18 @@ final class CoordinatorWire {
 
   private static final List<Row> ROWS =
       List.of(
-          new Row(CoordinatorKind.GROUP, 0, GroupShapes.REQUESTS, GroupShapes.REPLIES),
-          new Row(
-              CoordinatorKind.TRANSACTION,
-              4,
-              TransactionShapes.REQUESTS,
-              TransactionShapes.REPLIES),
-          new Row(CoordinatorKind.SCHEMA, 5, SchemaShapes.REQUESTS, SchemaShapes.REPLY),
-          new Row(CoordinatorKind.SHARE, 6, ShareShapes.REQUESTS, ShareShapes.REPLIES));
+          new Row(CoordinatorKind.GROUP, 0),
+          new Row(CoordinatorKind.TRANSACTION, 4),
+          new Row(CoordinatorKind.SCHEMA, 5),
+          new Row(CoordinatorKind.SHARE, 6));
 
   private static final Map<CoordinatorKind, Row> BY_KIND =
       ROWS.stream().collect(toUnmodifiableMap(Row::kind, identity()));
   private static final Map<Integer, Row> BY_NUMBER =
       ROWS.stream().collect(toUnmodifiableMap(Row::number, identity()));
 
-  private static final RecordShape FILTERS = ShapeFactory.body(Filter.class);
-  private static final RecordShape GROUPS = ShapeFactory.body(Groups.class);
+  private static final RecordShape FILTERS = shape(GroupFilter.class);
+  private static final RecordShape GROUPS = shape(GroupList.class);
 
   /** Bodies have no deadlines. */
   private static final RemainingTime NO_TIME = new RemainingTime(TimeSource.SYSTEM);
@@ -69,7 +65,11 @@ final class CoordinatorWire {
    * @param number the {@code what} of its questions and answers; a new row takes the next higher
    */
   private record Row(
-      CoordinatorKind kind, int number, RecordShape requests, RecordShape responses) {}
+      CoordinatorKind kind, int number, RecordShape requests, RecordShape responses) {
+    Row(CoordinatorKind kind, int number) {
+      this(kind, number, shape(kind.requestType()), shape(kind.responseType()));
+    }
+  }
 
   /** The envelope of a request. */
   record Question(
@@ -96,10 +96,10 @@ final class CoordinatorWire {
   }
 
   /** The filter of a request that lists groups. */
-  record Filter(Set<GroupState> states, Set<GroupType> types) {}
+  record GroupFilter(Set<GroupState> states, Set<GroupType> types) {}
 
   /** A list of groups. */
-  record Groups(List<GroupReply.Listed> groups) {}
+  record GroupList(List<GroupReply.Listed> groups) {}
 
   static Question question(CoordinatorRequest request) {
     long id = request.correlationId();
@@ -112,7 +112,7 @@ final class CoordinatorWire {
     } else if (request instanceof CoordinatorRequest.AwaitLoaded await) {
       return new Question(id, replyTo, AWAIT, await.partition(), 0, OpaqueBytes.EMPTY);
     } else if (request instanceof CoordinatorRequest.ListGroups list) {
-      OpaqueBytes body = bytes(FILTERS, new Filter(list.states(), list.types()));
+      OpaqueBytes body = bytes(FILTERS, new GroupFilter(list.states(), list.types()));
       return new Question(id, replyTo, LIST, NONE, 0, body);
     }
     return new Question(id, replyTo, FORGET, NONE, 0, OpaqueBytes.EMPTY);
@@ -125,7 +125,8 @@ final class CoordinatorWire {
       OpaqueBytes body = bytes(row.responses(), answered.response());
       return new Answer(id, row.number(), ErrorCode.NONE, "", body);
     } else if (reply instanceof CoordinatorReply.Listed listed) {
-      return new Answer(id, LISTED, ErrorCode.NONE, "", bytes(GROUPS, new Groups(listed.groups())));
+      return new Answer(
+          id, LISTED, ErrorCode.NONE, "", bytes(GROUPS, new GroupList(listed.groups())));
     } else if (reply instanceof CoordinatorReply.Failed failed) {
       return new Answer(id, FAILED, failed.error(), failed.reason(), OpaqueBytes.EMPTY);
     }
@@ -142,6 +143,11 @@ final class CoordinatorWire {
       throw WireFormatError.of("unknown coordinator %s %s".formatted(message, number));
     }
     return row;
+  }
+
+  /** The converter of a body, whose schema has the name of its type. */
+  private static RecordShape shape(Class<?> type) {
+    return ShapeFactory.message(BusSchemas.named(type.getSimpleName()), type);
   }
 
   private static OpaqueBytes bytes(RecordShape shape, Object value) {
@@ -169,7 +175,7 @@ final class CoordinatorWire {
               : new CoordinatorRequest.AwaitLoaded(id, replyTo, wire.partition());
       case FORGET -> new CoordinatorRequest.Forget(id, replyTo);
       case LIST -> {
-        Filter filter = value(FILTERS, Filter.class, wire.body());
+        GroupFilter filter = value(FILTERS, GroupFilter.class, wire.body());
         yield new CoordinatorRequest.ListGroups(id, replyTo, filter.states(), filter.types());
       }
       default -> ask(row(wire.what(), "request"), wire);
@@ -191,7 +197,7 @@ final class CoordinatorWire {
     return switch (wire.what()) {
       case LOADED -> new CoordinatorReply.Loaded(id);
       case LISTED ->
-          new CoordinatorReply.Listed(id, value(GROUPS, Groups.class, wire.body()).groups());
+          new CoordinatorReply.Listed(id, value(GROUPS, GroupList.class, wire.body()).groups());
       case FAILED -> new CoordinatorReply.Failed(id, wire.error(), wire.reason());
       default -> {
         Row row = row(wire.what(), "reply");

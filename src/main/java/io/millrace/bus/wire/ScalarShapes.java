@@ -40,7 +40,6 @@ final class ScalarShapes {
   private static final int KEY_OFFSET = 0;
   private static final int END_OFFSET = 1;
 
-  /** Without a schema, the first of a type is used, and no optional ones. */
   private static final List<Scalar<?>> ALL =
       List.of(
           of(String.class, WireOutput::writeString, WireInput::readString, STRING),
@@ -138,25 +137,17 @@ final class ScalarShapes {
 
   private ScalarShapes() {}
 
-  /**
-   * The converter of a value that fills the next fields; null if it is composed of others.
-   *
-   * @param fields null without a schema
-   */
-  static @Nullable RecordShape next(Type type, @Nullable SchemaFields fields) {
+  /** The converter of a value that fills the next fields; null if it is composed of others. */
+  static @Nullable RecordShape next(Type type, SchemaFields fields) {
     boolean isOptional = raw(type) == Optional.class;
     Class<?> raw =
         isOptional ? raw(((ParameterizedType) type).getActualTypeArguments()[0]) : raw(type);
     for (Scalar<?> scalar : ALL) {
-      if (scalar.type == raw
-          && scalar.isOptional == isOptional
-          && (fields == null ? !isOptional : fields.skip(scalar.fields))) {
+      if (scalar.type == raw && scalar.isOptional == isOptional && fields.skip(scalar.fields)) {
         return scalar;
       }
     }
-    return raw.isEnum() && !isOptional && (fields == null || fields.skip(List.of(STRING)))
-        ? constants(raw)
-        : null;
+    return raw.isEnum() && !isOptional && fields.skip(List.of(STRING)) ? constants(raw) : null;
   }
 
   private static Class<?> raw(Type type) {

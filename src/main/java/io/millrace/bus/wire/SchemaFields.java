@@ -47,6 +47,11 @@ final class SchemaFields {
     return field.equals(component) || COMPONENTS.getOrDefault(field, Set.of()).contains(component);
   }
 
+  /** Whether the type of the next field is a record. */
+  boolean isRecordNext() {
+    return next < types.size() && types.get(next).getType() == Schema.Type.RECORD;
+  }
+
   /** Passes the next field; returns its type. */
   Schema next() {
     return types.get(next++);

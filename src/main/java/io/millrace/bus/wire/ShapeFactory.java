@@ -14,13 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The factory of converters. A message is what its Avro schema says: each field is filled by the
- * record component of its name. A component that is a record itself fills several fields, each by
- * one of its own components. A schema and a record that do not fit each other are refused.
- *
- * <p>Bodies of requests about groups have no schema: their components are written in order, and a
- * record of a sealed interface is preceded by its index in a given list. Nodes of different
- * releases are compatible as long as no record changes and new records are added at the end of that
- * list.
+ * record component of its name. A component that is a record itself fills a field of a record type,
+ * or else several fields, each by one of its own components. A schema and a record that do not fit
+ * each other are refused.
  */
 final class ShapeFactory {
   private ShapeFactory() {}
@@ -35,31 +31,8 @@ final class ShapeFactory {
     return whole(type, schema);
   }
 
-  /** The converter of a record without a schema. */
-  static RecordShape body(Class<?> type) {
-    return whole(type, null);
-  }
-
-  /**
-   * The converter of a sealed interface of records without a schema.
-   *
-   * @param records all its records; their order must never change
-   */
-  static RecordShape body(Class<?> sealed, List<Class<?>> records) {
-    if (!Set.of(sealed.getPermittedSubclasses()).equals(Set.copyOf(records))) {
-      throw new IllegalStateException(
-          "a record of %s is missing in the list; add new records at the end"
-              .formatted(sealed.getSimpleName()));
-    }
-    return new RecordShape.SumShape(
-        List.copyOf(records), records.stream().map(ShapeFactory::body).toList());
-  }
-
   /** The converter of a value that fills all fields of a record, or is one item. */
-  private static RecordShape whole(Type type, @Nullable Schema schema) {
-    if (schema == null) {
-      return part(type, null);
-    }
+  private static RecordShape whole(Type type, Schema schema) {
     SchemaFields fields = new SchemaFields(schema);
     RecordShape shape = part(type, fields);
     fields.requireEnd();
@@ -67,31 +40,30 @@ final class ShapeFactory {
   }
 
   /** The converter of a value that fills the next fields. */
-  private static RecordShape part(Type type, @Nullable SchemaFields fields) {
+  private static RecordShape part(Type type, SchemaFields fields) {
     RecordShape scalar = ScalarShapes.next(type, fields);
     if (scalar != null) {
       return scalar;
     } else if (type instanceof Class<?> raw && raw.isRecord()) {
       return record(raw, fields);
     }
-    Schema schema = fields == null ? null : fields.next();
+    Schema schema = fields.next();
     if (type instanceof ParameterizedType generic) {
       Class<?> raw = (Class<?>) generic.getRawType();
-      return raw.isSealed() && schema != null ? union(raw, schema) : container(generic, schema);
-    } else if (type instanceof Class<?> raw && raw.isSealed() && schema != null) {
+      return raw.isSealed() ? union(raw, schema) : container(generic, schema);
+    } else if (type instanceof Class<?> raw && raw.isSealed()) {
       return union(raw, schema);
     }
     throw new IllegalStateException(type + " cannot be sent as " + schema);
   }
 
-  private static RecordShape container(ParameterizedType type, @Nullable Schema schema) {
+  private static RecordShape container(ParameterizedType type, Schema schema) {
     Class<?> raw = (Class<?>) type.getRawType();
     Type[] of = type.getActualTypeArguments();
     if (raw == Optional.class) {
       return new RecordShape.OptionalShape(whole(of[0], present(schema)), false);
     } else if (raw == List.class || raw == Set.class) {
-      Schema item = schema == null ? null : schema.getElementType();
-      return new RecordShape.ListShape(whole(of[0], item), raw == Set.class);
+      return new RecordShape.ListShape(whole(of[0], schema.getElementType()), raw == Set.class);
     } else if (raw == Map.class) {
       return map(of[0], of[1], schema);
     }
@@ -99,35 +71,34 @@ final class ShapeFactory {
   }
 
   /** The converter of an Avro map, or an array of records with the fields of keys and values. */
-  private static RecordShape map(Type key, Type value, @Nullable Schema schema) {
-    if (schema == null) {
-      return new RecordShape.MapShape(part(key, null), part(value, null));
-    } else if (schema.getType() == Schema.Type.MAP) {
+  private static RecordShape map(Type key, Type value, Schema schema) {
+    if (schema.getType() == Schema.Type.MAP) {
       Schema text = Schema.create(Schema.Type.STRING);
       return new RecordShape.MapShape(whole(key, text), whole(value, schema.getValueType()));
     }
     SchemaFields fields = new SchemaFields(schema.getElementType());
-    RecordShape shape = new RecordShape.MapShape(part(key, fields), part(value, fields));
+    RecordShape shape = new RecordShape.MapShape(nested(key, fields), nested(value, fields));
     fields.requireEnd();
     return shape;
   }
 
   /** The schema that a value has when it is not absent. */
-  private static @Nullable Schema present(@Nullable Schema schema) {
-    if (schema == null) {
-      return null;
-    } else if (schema.isUnion() && schema.getTypes().get(0).getType() == Schema.Type.NULL) {
+  private static Schema present(Schema schema) {
+    if (schema.isUnion() && schema.getTypes().get(0).getType() == Schema.Type.NULL) {
       return schema.getTypes().get(1);
     }
     throw new IllegalStateException("a value that may be absent cannot be sent as " + schema);
   }
 
-  /** The converter of a sealed interface; its records give those of the union their names. */
+  /**
+   * The converter of a sealed interface. A branch of the union has the name of its record, either
+   * after that of the interface or before "Ask" or "Answer".
+   */
   private static RecordShape union(Class<?> sealed, Schema schema) {
     List<Class<?>> types = new ArrayList<>();
     List<RecordShape> shapes = new ArrayList<>();
     for (Schema one : schema.getTypes()) {
-      String name = one.getName().replaceFirst("(Ask|Answer)$", "");
+      String name = one.getName().replaceFirst("^" + sealed.getSimpleName() + "|(Ask|Answer)$", "");
       Class<?> type =
           Arrays.stream(sealed.getPermittedSubclasses())
               .filter(permitted -> permitted.getSimpleName().equals(name))
@@ -140,7 +111,7 @@ final class ShapeFactory {
   }
 
   /** The converter of a record whose components fill the next fields. */
-  private static RecordShape record(Class<?> type, @Nullable SchemaFields fields) {
+  private static RecordShape record(Class<?> type, SchemaFields fields) {
     RecordComponent[] components = type.getRecordComponents();
     List<Integer> sent = new ArrayList<>();
     List<RecordShape> shapes = new ArrayList<>();
@@ -152,10 +123,9 @@ final class ShapeFactory {
   }
 
   /** The index of the component that fills the next field; -1 if none does. */
-  private static int next(
-      RecordComponent[] components, List<Integer> sent, @Nullable SchemaFields fields) {
+  private static int next(RecordComponent[] components, List<Integer> sent, SchemaFields fields) {
     for (int i = 0; i < components.length; i++) {
-      if (!sent.contains(i) && (fields == null || isNext(components[i], fields))) {
+      if (!sent.contains(i) && isNext(components[i], fields)) {
         return i;
       }
     }
@@ -169,13 +139,17 @@ final class ShapeFactory {
                 .anyMatch(part -> isNext(part, fields)));
   }
 
-  private static RecordShape component(RecordComponent component, @Nullable SchemaFields fields) {
+  private static RecordShape component(RecordComponent component, SchemaFields fields) {
     Type type = component.getGenericType();
     if (component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-      Schema schema = fields == null ? null : fields.next();
-      return new RecordShape.OptionalShape(whole(type, present(schema)), true);
+      return new RecordShape.OptionalShape(whole(type, present(fields.next())), true);
     }
-    return part(type, fields);
+    return nested(type, fields);
+  }
+
+  /** As {@link #part}, but a field of a record type takes the whole value. */
+  private static RecordShape nested(Type type, SchemaFields fields) {
+    return fields.isRecordNext() ? whole(type, fields.next()) : part(type, fields);
   }
 
   private static RecordShape product(Class<?> type, List<Integer> sent, List<RecordShape> shapes) {
