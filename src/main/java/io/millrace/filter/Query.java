@@ -1,10 +1,13 @@
 package io.millrace.filter;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.access.Scope;
 import io.millrace.model.keys.KeyRanges;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
 import io.millrace.record.StoredRecords;
 import io.millrace.schema.format.SchemaPrefix;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class Query {
   /** All records, whole. */
   public static final Query EVERYTHING = new Query(null, Condition.ALWAYS, null);
+
+  /** The header in which tracing passes on an application's private context. */
+  private static final String BAGGAGE = "baggage";
 
   /** The condition of the reader's ticket; null if that hides no record. */
   private final @Nullable Condition allowed;
@@ -53,8 +59,11 @@ public final class Query {
   /** Whether the reader keeps a row for each partition and key. */
   private final boolean isOfTable;
 
+  /** Whether the reader has a ticket, and so gets no {@link #BAGGAGE}. */
+  private final boolean hidesBaggage;
+
   private Query(@Nullable Condition allowed, Condition asked, @Nullable Projection select) {
-    this(allowed, asked, select, null, null, false, false);
+    this(allowed, asked, select, null, null, false, false, false);
   }
 
   private Query(
@@ -64,7 +73,9 @@ public final class Query {
       @Nullable Projection shown,
       @Nullable ValueView view,
       boolean tellsErasures,
-      boolean isOfTable) {
+      boolean isOfTable,
+      boolean hidesBaggage) {
+    this.hidesBaggage = hidesBaggage;
     this.isOfTable = isOfTable;
     this.chosen = chosen;
     this.shown = shown;
@@ -137,8 +148,13 @@ public final class Query {
    * @throws StreamException TOPIC_AUTHORIZATION_FAILED if it names a field that the ticket hides
    */
   public Query within(@Nullable Scope ticket) {
-    if (ticket == null || !ticket.limitsRecords()) {
+    if (ticket == null || ticket.isUnlimited()) {
       return this;
+    }
+    if (where.fields().anyMatch(Query::isBaggage)) {
+      throw new StreamException(
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          "where names the header baggage, which tickets hide");
     }
     if (!ticket.permissions().isEmpty()) {
       throw new IllegalArgumentException("expected the scope for one topic");
@@ -159,11 +175,29 @@ public final class Query {
     Condition limit = parts.isEmpty() ? null : new Condition.And(parts);
     Projection shown = Projection.parse(ticket.select());
     if (shown == null) {
-      return new Query(limit, where, select);
+      return new Query(limit, where, select, null, null, false, false, true);
     }
     where.fields().forEach(shown::requireTestable);
     return new Query(
-        limit, where, select == null ? null : select.within(shown), shown, null, false, false);
+        limit,
+        where,
+        select == null ? null : select.within(shown),
+        shown,
+        null,
+        false,
+        false,
+        true);
+  }
+
+  private static boolean isBaggage(Field field) {
+    return field.source() == Field.Source.HEADER && field.path().get(0).equals(BAGGAGE);
+  }
+
+  /** The headers of a record that the reader gets. */
+  public List<RecordHeader> shown(List<RecordHeader> headers) {
+    return hidesBaggage && !headers.isEmpty()
+        ? headers.stream().filter(header -> !header.key().equals(BAGGAGE)).toList()
+        : headers;
   }
 
   /**
@@ -178,7 +212,14 @@ public final class Query {
     }
     ValueView resolved = new ValueView(schemaVersion, shown);
     return new Query(
-        allowed, asked.in(resolved), chosen, shown, resolved, tellsErasures, isOfTable);
+        allowed,
+        asked.in(resolved),
+        chosen,
+        shown,
+        resolved,
+        tellsErasures,
+        isOfTable,
+        hidesBaggage);
   }
 
   /**
@@ -186,12 +227,12 @@ public final class Query {
    * erased one of its matches. Call it last.
    */
   public Query tellingErasures() {
-    return new Query(allowed, asked, chosen, shown, view, true, isOfTable);
+    return new Query(allowed, asked, chosen, shown, view, true, isOfTable, hidesBaggage);
   }
 
   /** The same query for a table. Call it after {@link #within}. */
   public Query ofTable() {
-    return new Query(allowed, asked, chosen, shown, view, tellsErasures, true);
+    return new Query(allowed, asked, chosen, shown, view, tellsErasures, true, hidesBaggage);
   }
 
   /** Its conditions and selection as a text that is the same on every node, in any spelling. */
@@ -335,9 +376,9 @@ public final class Query {
       record.appendErasureTo(batch, allows(record) == Condition.Truth.TRUE, isOfTable);
       var unused = record.takeMissed();
     } else if (view != null && select != null) {
-      record.appendResolvedTo(batch, view, chosen);
+      record.appendResolvedTo(batch, view, chosen, shown(record.headers()));
     } else {
-      record.appendTo(batch, select);
+      record.appendTo(batch, select, shown(record.headers()));
     }
   }
 
@@ -415,6 +456,7 @@ public final class Query {
         && asked.equals(query.asked)
         && tellsErasures == query.tellsErasures
         && isOfTable == query.isOfTable
+        && hidesBaggage == query.hidesBaggage
         && Objects.equals(view, query.view)
         && (view == null || Objects.equals(chosen, query.chosen))
         && Objects.equals(select, query.select);
@@ -422,6 +464,6 @@ public final class Query {
 
   @Override
   public int hashCode() {
-    return Objects.hash(allowed, asked, select, view, tellsErasures, isOfTable);
+    return Objects.hash(allowed, asked, select, view, tellsErasures, isOfTable, hidesBaggage);
   }
 }

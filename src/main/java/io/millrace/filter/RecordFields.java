@@ -152,6 +152,10 @@ public final class RecordFields {
         showsKey ? headers : ErasureMarker.headersWithoutKey(Objects.requireNonNull(erasure)));
   }
 
+  List<RecordHeader> headers() {
+    return headers;
+  }
+
   boolean isTombstone() {
     return value.stored == null;
   }
@@ -213,32 +217,39 @@ public final class RecordFields {
         headers.stream().filter(one -> one.key().equals(SchemaPrefix.KEY_HEADER)).toList());
   }
 
-  /** Adds the record to a batch, with the selected parts of its value. */
-  void appendTo(RecordBatchBuilder batch, @Nullable Projection select) {
+  /** Adds the record to a batch, with the selected parts of its value and these of its headers. */
+  void appendTo(RecordBatchBuilder batch, @Nullable Projection select, List<RecordHeader> kept) {
     if (select == null || value.stored == null) {
-      batch.appendAt(offset, timestampMs, key.stored, value.stored, headers);
+      batch.appendAt(offset, timestampMs, key.stored, value.stored, kept);
       return;
     }
     ByteBuffer selected = select.of(Objects.requireNonNullElse(value.bySchema(), value.stored));
-    appendSelectedTo(batch, selected, value.error);
+    appendSelectedTo(batch, selected, value.error, kept);
   }
 
   /** The same with the value in a view, or the selected parts of that. */
-  void appendResolvedTo(RecordBatchBuilder batch, ValueView view, @Nullable Projection select) {
+  void appendResolvedTo(
+      RecordBatchBuilder batch,
+      ValueView view,
+      @Nullable Projection select,
+      List<RecordHeader> kept) {
     if (value.stored == null) {
-      appendTo(batch, null);
+      appendTo(batch, null, kept);
     } else {
       Content resolved = valueIn(view);
       ByteBuffer seen = resolved.stored;
       appendSelectedTo(
-          batch, seen == null || select == null ? seen : select.of(seen), resolved.error);
+          batch, seen == null || select == null ? seen : select.of(seen), resolved.error, kept);
     }
   }
 
   private void appendSelectedTo(
-      RecordBatchBuilder batch, @Nullable ByteBuffer selected, String error) {
+      RecordBatchBuilder batch,
+      @Nullable ByteBuffer selected,
+      String error,
+      List<RecordHeader> kept) {
     hasMissed |= selected == null;
-    List<RecordHeader> shown = new ArrayList<>(headers);
+    List<RecordHeader> shown = new ArrayList<>(kept);
     // The value no longer has that schema.
     shown.removeIf(one -> one.key().equals(SchemaPrefix.VALUE_HEADER));
     // Readers take this one for the broker's word.

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.filter.TestRecords.Given;
+import io.millrace.model.access.Operation;
 import io.millrace.model.access.Scope;
+import io.millrace.record.CompressionType;
+import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.RecordHeader;
 import io.millrace.record.StoredRecords;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,5 +98,49 @@ final class TicketQueryTest {
   void shouldRefuseHiddenFieldsByName(String where, String select, String message) {
     assertThatThrownBy(() -> Query.of(where, select).within(ticket("", "a, b.x")))
         .hasMessage(message + ", but the ticket selects only value.a, value.b.x");
+  }
+
+  /** The names of the headers that a query leaves of a record with a trace. */
+  private static List<String> headersThrough(Query query) {
+    try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 100)) {
+      List<RecordHeader> headers =
+          List.of(
+              RecordHeader.ofText("traceparent", "00"),
+              RecordHeader.ofText("baggage", "tier=gold"));
+      batch.append(0, TestRecords.utf8("k"), TestRecords.utf8("{\"n\":1}"), headers);
+      try (StoredRecords stored = new StoredRecords(batch.build(), 0, 1, Long.MAX_VALUE);
+          StoredRecords left = query.scan(stored, TestRecords.NO_SCHEMAS, 1, 1, 1_000).read()) {
+        assertThat(left.hasMore()).isTrue();
+        return left.current().headers().stream().map(RecordHeader::key).toList();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', ''", "value.n = 1, ''", "'', n", "header.baggage IS NOT NULL, ''"})
+  void shouldHideBaggageFromEveryTicketOfAPage(String where, String select) {
+    // when
+    Query query = Query.EVERYTHING.within(ticket(where, select));
+
+    // then
+    assertThat(query.isEverything()).as("its records are read without a scan").isFalse();
+    assertThat(headersThrough(query)).containsExactly("traceparent");
+    assertThat(headersThrough(query.readingAs(1).tellingErasures().ofTable()))
+        .containsExactly("traceparent");
+    assertThatThrownBy(
+            () -> Query.of("header.baggage LIKE 'tier=g%'", null).within(ticket(where, select)))
+        .hasMessageContaining("baggage");
+  }
+
+  @Test
+  void shouldShowBaggageToUsersAndTheirConsole() {
+    // given
+    Query asked = Query.of("header.baggage IS NOT NULL", null);
+    Scope console = new Scope(Set.of("*"), Set.of(Operation.ALL), Set.of(), "");
+
+    // when // then
+    assertThat(headersThrough(asked.within(null))).contains("baggage");
+    assertThat(headersThrough(asked.within(console))).contains("baggage");
+    assertThat(Query.EVERYTHING.within(console).isEverything()).isTrue();
   }
 }

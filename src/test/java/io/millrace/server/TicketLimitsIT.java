@@ -449,4 +449,32 @@ final class TicketLimitsIT {
           .isInstanceOf(TopicAuthorizationException.class);
     }
   }
+
+  @Test
+  void shouldHideBaggageOnEveryRoute() throws Exception {
+    // given
+    String topic = create("traced", 1);
+    JsonArray headers =
+        JsonArray.of(
+            JsonObject.of("name", "baggage", "value", "tier=gold"),
+            JsonObject.of("name", "traceparent", "value", "00"));
+    broker.post(
+        topic + "/records", JsonObject.of("key", "k", "value", "v", "headers", headers).encode());
+    String ticket = ticket(JsonObject.of());
+
+    // when // then
+    for (String route : List.of("/records?offset=0", "/keys/k", "/find")) {
+      assertThat(send(ticket, "GET", topic + route, ""))
+          .as(route)
+          .contains("traceparent")
+          .doesNotContain("gold");
+    }
+    assertThat(send(ticket, "GET", topic + "/find?match=gold", ""))
+        .startsWith("200")
+        .doesNotContain("traceparent");
+    try (Events events = new Events(ticket, topic + "?from=earliest")) {
+      assertThat(events.until("traceparent", 1)).contains("traceparent").doesNotContain("gold");
+    }
+    assertThat(broker.get(topic + "/records?offset=0").encode()).contains("tier=gold");
+  }
 }

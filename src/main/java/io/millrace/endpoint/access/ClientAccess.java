@@ -289,7 +289,9 @@ public final class ClientAccess {
     Scope ticket = identity().scope();
     return ticket == null
         || (identity().mayDo(operation, type, name)
-            && (filtersKeys || !ticket.forTopic(name).limits(operation)));
+            && (filtersKeys || !ticket.forTopic(name).limits(operation))
+            // Kafka's consumers get batches as they are stored, with the header that tickets hide.
+            && (ticket.isUnlimited() || !request.equals("Fetch")));
   }
 
   private String reason(Operation operation, ResourceType type, String name) {

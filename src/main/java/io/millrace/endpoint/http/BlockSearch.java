@@ -179,7 +179,7 @@ final class BlockSearch {
             .matches(
                 shown(true, record.key(), record),
                 shown(false, record.value(), record),
-                record.headers());
+                query.filter().shown(record.headers()));
   }
 
   private @Nullable ByteBuffer shown(

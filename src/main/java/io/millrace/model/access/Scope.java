@@ -145,6 +145,11 @@ public record Scope(
             > OLD_MAX_PREFIX_CHARS;
   }
 
+  /** Whether the owner may do everything that the issuer may, as in the console. */
+  public boolean isUnlimited() {
+    return topics.contains(ANY) && operations.contains(Operation.ALL);
+  }
+
   /** Whether the owner may read only some of the records of a topic, or parts of them. */
   public boolean limitsRecords() {
     return !keyPrefixes.isEmpty()
@@ -169,7 +174,7 @@ public record Scope(
     if (!permissions.isEmpty()) {
       return forTopic(name).includes(operation, type, name);
     }
-    if (topics.contains(ANY) && operations.contains(Operation.ALL)) {
+    if (isUnlimited()) {
       return true;
     }
     return type == ResourceType.TOPIC

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.apache.kafka.common.message.ApiMessageType;
 import org.junit.jupiter.api.Test;
 
 class ClientAccessTest {
@@ -467,5 +468,23 @@ class ClientAccessTest {
     for (String host : List.of("*", "10.0.0.1", "fe80:0:0:0:0:0:0:1%2", "stored.example")) {
       administration.requireEffective(denied.apply(host));
     }
+  }
+
+  @Test
+  void shouldGiveKafkasStoredBatchesToUsersButNotToTheTicketsOfPages() {
+    // given
+    Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of(), "");
+    ClientAccess page =
+        control()
+            .of(
+                new Identity(ALICE, Identity.NEVER, scope, null, key(1), Set.of()),
+                "10.0.0.1",
+                READING);
+    String fetch = ApiMessageType.FETCH.name;
+
+    // when // then
+    assertThat(page.named(fetch).topic(Operation.READ, "t")).isNull();
+    assertThat(page.named("Subscribe").topic(Operation.READ, "t")).isNotNull();
+    assertThat(access().named(fetch).topic(Operation.READ, "t")).isNotNull();
   }
 }

@@ -19,6 +19,9 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.partition.TestBatches;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Produce;
+import io.millrace.record.CompressionType;
+import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.RecordHeader;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -109,6 +112,27 @@ final class TicketSessionTest {
         .contains("limits these topics differently");
     assertThat(ask(page("ann"), "produceRecords", "'topic':'rooms','records':[{'value':'v'}]"))
         .contains("TOPIC_AUTHORIZATION_FAILED");
+  }
+
+  @Test
+  void shouldHideBaggageFromAPageThatReadsAllRecords() {
+    // given
+    try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 100)) {
+      batch.append(
+          0,
+          null,
+          StandardCharsets.UTF_8.encode("public"),
+          List.of(
+              RecordHeader.ofText("baggage", "tier=gold"),
+              RecordHeader.ofText("traceparent", "00")));
+      fixture.broker.log(rooms, 0).append(batch.build());
+    }
+
+    // when // then
+    assertThat(subscribe(page("ann"), "'topics':['rooms']"))
+        .contains("public", "traceparent")
+        .doesNotContain("gold");
+    assertThat(subscribe(fixture.another(), "'topics':['rooms']")).contains("tier=gold");
   }
 
   @ParameterizedTest
