@@ -204,7 +204,8 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
       chosen.put("group.id", group);
     }
     Map<String, String> settings = client.settings(chosen);
-    ConsumerSettings.of(settings);
+    boolean commitsAutomatically =
+        ConsumerSettings.of(settings).get(ConsumerSettings.ENABLE_AUTO_COMMIT);
     try (AdminSession session = AdminSession.of(settings)) {
       beginOutput(settings, session.admin())
           .ifPresent(version -> settings.put("filter.schema.version", Integer.toString(version)));
@@ -222,7 +223,10 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
         consumer.tableListener(
             () -> shown.note("deletions may have been missed, so the whole table follows again"));
         consumer.subscribe(subscription);
-        copy(reader, consumer, out);
+        boolean endsWithRecords = copy(reader, consumer, out);
+        if (endsWithRecords && group != null && commitsAutomatically) {
+          consumer.commit();
+        }
         if (consumer.undecodableRecords() > 0) {
           shown.note(
               (schemaVersion == null
@@ -344,11 +348,13 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
         .formatted(gap.topic(), gap.partition(), gap.fromOffset(), gap.toOffset(), cause);
   }
 
-  private void copy(Consumer reader, BlockingConsumer consumer, OutputStream out)
+  /** Returns whether the last poll had records, all of which were written. */
+  private boolean copy(Consumer reader, BlockingConsumer consumer, OutputStream out)
       throws InterruptedException {
     boolean atEnd = false;
     boolean isRead = true;
     boolean isIdle = false;
+    boolean endsWithRecords = false;
     while (written < max && !atEnd && isRead && !isStopped.getAsBoolean()) {
       // Read before the poll: what was there when the end was reached is polled before the end is
       // believed.
@@ -357,30 +363,15 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
           ends != null && isIdle ? AdminSession.await(reader.positions()) : Map.of();
       List<ConsumerRecord> records =
           consumer.poll(POLL_TIMEOUT, (int) Math.min(Integer.MAX_VALUE, max - written));
-      isRead = writeOrClose(records, out, reader);
+      isRead = write(records, out);
       isIdle = records.isEmpty();
+      endsWithRecords = isRead && !isIdle;
       if (ends != null && isIdle) {
         ends.reach(received);
       }
       atEnd = (!follow && endSeen && records.isEmpty()) || (ends != null && ends.areReached());
     }
-  }
-
-  /**
-   * Writes a poll's records, or else closes the reader, which commits only the earlier polls.
-   * Closing the blocking consumer first would commit this poll too.
-   */
-  private boolean writeOrClose(List<ConsumerRecord> records, OutputStream out, Consumer reader)
-      throws InterruptedException {
-    boolean isWritten = false;
-    try {
-      isWritten = write(records, out);
-      return isWritten;
-    } finally {
-      if (!isWritten) {
-        AdminSession.await(reader.close());
-      }
-    }
+    return endsWithRecords;
   }
 
   /**

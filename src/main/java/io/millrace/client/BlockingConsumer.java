@@ -52,7 +52,6 @@ public final class BlockingConsumer implements AutoCloseable {
   private @Nullable GroupPositions member; // When it got the last of its partitions.
   private final Map<TopicPartition, Long> forTransactions = new HashMap<>();
   private final Set<TopicPartition> paused = new HashSet<>();
-  private @Nullable PolledRecords unconfirmed;
   private int generation; // Of the positions; see WaitingCommits.
   private boolean isTable;
 
@@ -118,7 +117,6 @@ public final class BlockingConsumer implements AutoCloseable {
     queue.reopen();
     buffer.discard(partition -> true);
     resume(paused());
-    unconfirmed = null;
     isBehindCommit = false;
     isTable = subscription.isTable();
     // Asked for where nothing has been delivered yet: on the loop, as soon as it is open.
@@ -150,7 +148,6 @@ public final class BlockingConsumer implements AutoCloseable {
   /** As {@link #poll(Duration)}, but with at most {@code maxRecords} records, 1 or more. */
   public List<ConsumerRecord> poll(Duration patience, int maxRecords) throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
-    unconfirmed = null;
     if (isBehindCommit) {
       continueFromCommit();
     }
@@ -170,10 +167,6 @@ public final class BlockingConsumer implements AutoCloseable {
     }
     notePositions(polled);
     consumer.stream().connection().metrics().handled.addAndGet(polled.size());
-    if (consumer.isInGroup() && consumer.settings().get(ConsumerSettings.ENABLE_AUTO_COMMIT)) {
-      unconfirmed = new PolledRecords(polled);
-      return unconfirmed;
-    }
     return polled;
   }
 
@@ -398,7 +391,6 @@ public final class BlockingConsumer implements AutoCloseable {
 
   private AsyncCommits.Request confirmPolled() {
     progress.reached(positions);
-    unconfirmed = null;
     Map<TopicPartition, CommittedOffset> polled = new HashMap<>();
     positions.forEach((partition, offset) -> polled.put(partition, CommittedOffset.at(offset)));
     return new AsyncCommits.Request(polled, generation, false);
@@ -418,14 +410,11 @@ public final class BlockingConsumer implements AutoCloseable {
   }
 
   private AsyncCommits.Request confirm(Map<TopicPartition, CommittedOffset> offsets) {
-    offsets.forEach((partition, next) -> settle(partition, next.offset()));
+    offsets.forEach(
+        (partition, next) ->
+            progress.confirm(
+                partition, Math.min(next.offset(), positions.getOrDefault(partition, -1L))));
     return new AsyncCommits.Request(Map.copyOf(offsets), generation, true);
-  }
-
-  private void settle(TopicPartition partition, long endOffsetExclusive) {
-    if (unconfirmed != null) {
-      unconfirmed.settle(partition, endOffsetExclusive);
-    }
   }
 
   /**
@@ -479,7 +468,9 @@ public final class BlockingConsumer implements AutoCloseable {
    */
   public GroupPositions groupPositions() throws InterruptedException {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
-    progress.reached(positions);
+    if (!commitsAutomatically()) { // Otherwise the call fails, and confirms nothing.
+      progress.reached(positions);
+    }
     GroupPositions now = BlockingCalls.await(consumer.groupPositions());
     if (member == null) {
       return now;
@@ -514,13 +505,10 @@ public final class BlockingConsumer implements AutoCloseable {
       all.putAll(given.offsets());
       target = StartPosition.offsets(all);
       moved = all::containsKey;
-      given.offsets().keySet().forEach(partition -> settle(partition, Long.MAX_VALUE));
     } else {
       target = position;
-      unconfirmed = null;
     }
     Predicate<TopicPartition> dropped = moved;
-    Map<TopicPartition, Long> unread = firstUnread();
     forTransactions.clear();
     // On the loop, before the first record from there is delivered.
     moveTo(
@@ -534,8 +522,18 @@ public final class BlockingConsumer implements AutoCloseable {
                           buffer.discard(dropped);
                           return consumer
                               .positions()
-                              .onSuccess(now -> progress.begin(before(unread, now)));
+                              .onSuccess(now -> progress.begin(namedBy(position, now)));
                         })));
+  }
+
+  /** The positions that a seek has chosen. It confirms no poll of the other partitions. */
+  private static Map<TopicPartition, Long> namedBy(
+      StartPosition seek, Map<TopicPartition, Long> positions) {
+    Map<TopicPartition, Long> named = new HashMap<>(positions);
+    if (seek instanceof StartPosition.Offsets given) {
+      named.keySet().retainAll(given.offsets().keySet());
+    }
+    return named;
   }
 
   /**
@@ -546,34 +544,31 @@ public final class BlockingConsumer implements AutoCloseable {
     return Map.copyOf(positions);
   }
 
-  private Map<TopicPartition, Long> firstUnread() {
-    return unconfirmed == null ? Map.of() : unconfirmed.firstUnread();
-  }
-
-  /** The positions, none of them after its partition's first unread record. */
-  private static Map<TopicPartition, Long> before(
-      Map<TopicPartition, Long> unread, Map<TopicPartition, Long> positions) {
-    Map<TopicPartition, Long> read = new HashMap<>(positions);
-    read.replaceAll((partition, at) -> Math.min(at, unread.getOrDefault(partition, at)));
-    return read;
+  private boolean commitsAutomatically() {
+    return consumer.isInGroup() && consumer.settings().get(ConsumerSettings.ENABLE_AUTO_COMMIT);
   }
 
   /**
-   * As {@link Consumer#close()}. With automatic commits, it commits the last poll's list as far as
-   * the application has read it. Unless the list was read to its end, the last record that was
-   * taken is delivered again too. To commit the whole list, call {@link #commit()} first.
+   * As {@link Consumer#close()}. With automatic commits, it commits the polls that a later {@link
+   * #poll} or {@link #commit()} has confirmed. The last poll may have failed, so the group gets its
+   * records again unless {@link #commit()} is called first.
    */
   @Override
   public void close() {
     BlockingCalls.requireMayBlock(consumer.isOnLoop());
-    Map<TopicPartition, Long> unread = firstUnread();
-    if (!unread.isEmpty()) {
-      LOG.info("The last poll was not read to its end, so the group continues at {}", unread);
+    Map<TopicPartition, Long> repeated = progress.before(positions);
+    if (commitsAutomatically() && !repeated.isEmpty() && !consumer.closed().isComplete()) {
+      LOG.warn(
+          "The last poll is not committed, so the group continues at {}. Call commit() before close() once its records are processed.",
+          repeated);
     }
-    positions.putAll(before(unread, positions));
-    unconfirmed = null;
-    progress.reached(positions);
     awaitAsyncCommits();
-    BlockingCalls.awaitAndClose(consumer.close(), owned);
+    try {
+      BlockingCalls.awaitAndClose(consumer.close(), owned);
+    } finally {
+      queue.clearCallbacks();
+      queue.drop(record -> true);
+      queue.end();
+    }
   }
 }

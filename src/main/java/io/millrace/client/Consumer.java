@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records come to {@link #handler} one by one, or to {@link #chunkHandler}, which is faster. The
  * broker sends no records before one of them is set. A record counts as handled when that handler
- * returns or throws. For work that finishes later, use {@link #process}, {@link #processBatches},
+ * returns. If it throws, a member of a group gets the record or chunk again after a backoff, while its other partitions continue. A consumer without a group continues with the next one. For work that finishes later, use {@link #process}, {@link #processBatches},
  * {@link #transform} or {@link #pipeTo}.
  *
  * <pre>{@code
@@ -574,7 +574,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   /** The broker's token follows all that it has sent, some of which may be unfinished. */
   private ConsumerCaughtUp asHandled(ConsumerCaughtUp event) {
     ConsumerPositions handled = handled(delivery.target().seenByCaller());
-    return handled.offsets().equals(delivery.delivered().offsets())
+    return !delivery.queue().hasAside() && handled.offsets().equals(delivery.delivered().offsets())
         ? event
         : new ConsumerCaughtUp(stream.resumeToken(handled), event.lagRecords(), event.lagMs());
   }

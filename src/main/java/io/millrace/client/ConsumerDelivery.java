@@ -9,9 +9,11 @@ import io.millrace.record.BatchFault;
 import io.vertx.core.Handler;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +57,9 @@ final class ConsumerDelivery {
   ConsumerDelivery(
       SettingValues settings,
       EventLoop loop,
+      RandomGenerator random,
       StreamState state,
+      PausedPartitions pauses,
       Handler<StreamException> onUnreadable) {
     this.loop = loop;
     this.schemas = new SchemaGate(loop);
@@ -65,15 +69,26 @@ final class ConsumerDelivery {
         new ConsumerHandlers(
             loop,
             state.connection().metrics(),
-            writes,
             new Interception(settings, settings.get(ConsumerSettings.GROUP_ID)));
     this.credit =
         new CreditWindow(
             settings.get(ConsumerSettings.FETCH_MAX_RECORDS),
             settings.get(ConsumerSettings.FETCH_MAX_BYTES));
     this.queue = new PrefetchQueue(credit, delivered);
-    this.plain = new HandlerTarget(settings, loop, this);
+    HandlerBackoffs backoffs =
+        new HandlerBackoffs(
+            loop,
+            JitteredBackoff.ofHandlers(settings, random),
+            state.connection().metrics(),
+            failed -> hold(failed, pauses),
+            this::proceed);
+    this.plain = new HandlerTarget(settings, loop, this, backoffs);
     this.target = plain;
+  }
+
+  private void hold(Set<TopicPartition> partitions, PausedPartitions pauses) {
+    plain.recall(); // Its chunk may not stay the first.
+    queue.pause(new HeldPartitions(partitions, ancestry), pauses::set);
   }
 
   void onRecord(@Nullable Handler<ConsumerRecord> handler) {
@@ -352,7 +367,9 @@ final class ConsumerDelivery {
   /** Sets the position in one partition from which its events will come. */
   void onPosition(Position position) {
     delivered().set(position);
-    writes.forget(TopicPartition.of(position.getTopic(), position.getPartition()));
+    TopicPartition partition = TopicPartition.of(position.getTopic(), position.getPartition());
+    writes.forget(partition);
+    plain.onMoved(partition);
   }
 
   /**
@@ -370,6 +387,7 @@ final class ConsumerDelivery {
   void drop(Predicate<TopicPartition> partitions) {
     plain.recall();
     queue.drop(partitions);
+    plain.onDropped(partitions);
     if (queue.peek() != null) {
       scheduleNextSlice();
     }

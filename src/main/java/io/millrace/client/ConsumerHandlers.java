@@ -6,7 +6,7 @@ import io.millrace.model.TopicPartition;
 import io.vertx.core.Handler;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The handlers that the application has set for the events of a consumer. One that throws is
- * reported; its event counts as delivered.
+ * reported. Its event counts as delivered, unless {@link HandlerTarget} repeats it.
  *
  * <p>Threading: the loop; the handlers run where {@link Callbacks} says.
  */
@@ -38,7 +38,6 @@ final class ConsumerHandlers {
 
   private final EventLoop loop;
   private final ClientMetrics metrics;
-  private final PipeWrites writes;
   private final Interception interception;
   private volatile @Nullable RebalanceListener rewindListener;
   private @Nullable Handler<ConsumerGap> onBufferedGap; // Null unless the handlers only buffer.
@@ -53,10 +52,8 @@ final class ConsumerHandlers {
   private @Nullable TableListener table;
   private boolean isTableLoading;
 
-  ConsumerHandlers(
-      EventLoop loop, ClientMetrics metrics, PipeWrites writes, Interception interception) {
+  ConsumerHandlers(EventLoop loop, ClientMetrics metrics, Interception interception) {
     this.interception = interception;
-    this.writes = writes;
     this.loop = loop;
     this.metrics = metrics;
   }
@@ -160,8 +157,11 @@ final class ConsumerHandlers {
     return onChunk != null;
   }
 
-  /** The calls of the present handler, by their index in a run; for the handler's thread. */
-  IntConsumer callsOf(HandlerRun run) {
+  /**
+   * The calls of the present handler, by their index in a run; for the handler's thread. Each
+   * returns what the handler has thrown, or null.
+   */
+  IntFunction<@Nullable Throwable> callsOf(HandlerRun run) {
     Handler<ConsumerRecord> records = onRecord;
     Handler<RecordChunk> chunks = onChunk;
     return run.records.isEmpty()
@@ -169,37 +169,38 @@ final class ConsumerHandlers {
         : at -> handle(records, run.records.get(at));
   }
 
-  void deliver(ConsumerRecord record) {
-    handle(onRecord, record);
+  /** Calls the handler, and returns what it has thrown. */
+  @Nullable Throwable deliver(ConsumerRecord record) {
+    return handle(onRecord, record);
   }
 
-  void deliver(RecordChunk chunk) {
-    handle(onChunk, chunk);
+  @Nullable Throwable deliver(RecordChunk chunk) {
+    return handle(onChunk, chunk);
   }
 
-  private void handle(@Nullable Handler<ConsumerRecord> handler, ConsumerRecord record) {
+  private @Nullable Throwable handle(
+      @Nullable Handler<ConsumerRecord> handler, ConsumerRecord record) {
     try {
       interception.handle(record, Objects.requireNonNull(handler), record);
-      metrics.handled.incrementAndGet();
-    } catch (Exception e) {
-      onThrown(e, record.topic(), record.partition(), record.offset());
+    } catch (Throwable e) {
+      return e;
     }
+    metrics.handled.incrementAndGet();
+    return null;
   }
 
-  private void handle(@Nullable Handler<RecordChunk> handler, RecordChunk chunk) {
+  private @Nullable Throwable handle(@Nullable Handler<RecordChunk> handler, RecordChunk chunk) {
     try {
       Objects.requireNonNull(handler).handle(chunk);
-    } catch (Exception e) {
-      onThrown(e, chunk.topic(), chunk.partition(), chunk.firstOffset());
+    } catch (Throwable e) {
+      return e;
     }
     metrics.handled.addAndGet(chunk.recordCountBound());
+    return null;
   }
 
-  private void onThrown(Exception failure, String topic, int partition, long offset) {
-    if (loop.isOwnerClosing()) {
-      // Vert.x has closed what the handler was using, so the record is left to the next member.
-      writes.fail(topic, partition, offset);
-    }
+  /** Tells the application what its handler of records has thrown, on that handler's thread. */
+  void onThrown(Throwable failure) {
     metrics.errors.incrementAndGet();
     Handler<Throwable> handler = onException;
     if (handler != null && loop.callbacks().followsContexts()) {

@@ -70,7 +70,7 @@ public final class ConsumerSettings {
   public static final Setting<Integer> HANDLER_BACKOFF_MS =
       Setting.integer("handler.backoff.ms", 200, 1, Integer.MAX_VALUE)
           .doc(
-              "Initial backoff before process or a GroupWorker retries a failed handler; doubles with"
+              "Initial backoff before a member of a group retries a failed handler; doubles with"
                   + " every attempt.");
   public static final Setting<Integer> HANDLER_BACKOFF_MAX_MS =
       Setting.integer("handler.backoff.max.ms", 30_000, 1, Integer.MAX_VALUE)

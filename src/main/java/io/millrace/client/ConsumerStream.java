@@ -69,7 +69,9 @@ final class ConsumerStream implements Connection.Listener {
     this.backoff = JitteredBackoff.ofRetries(settings, random);
     this.connection = new Connection(settings, loop, opener, random, this);
     this.state = new StreamState(connection);
-    this.delivery = new ConsumerDelivery(settings, loop, state, this::onUnreadable);
+    ConsumerPositions received = new ConsumerPositions();
+    this.pauses = new PausedPartitions(state, received);
+    this.delivery = new ConsumerDelivery(settings, loop, random, state, pauses, this::onUnreadable);
     this.lag = new LagProbe(loop, state, delivery);
     this.reconnectTimeout =
         new ReconnectTimeout(
@@ -77,8 +79,6 @@ final class ConsumerStream implements Connection.Listener {
             settings.get(ConsumerSettings.RECONNECT_TIMEOUT_MS),
             connection,
             this::failSubscription);
-    ConsumerPositions received = new ConsumerPositions();
-    this.pauses = new PausedPartitions(state, received);
     this.seeks =
         new ConsumerSeeks(settings, state, delivery, received, this::onSought, this::reopen);
     this.receiver = new StreamReceiver(settings, connection, delivery, seeks, received);

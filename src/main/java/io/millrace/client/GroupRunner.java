@@ -92,11 +92,7 @@ final class GroupRunner implements RecordTarget {
     this.threads = threads;
     this.handling = handling;
     this.windowBytes = settings.get(ConsumerSettings.FETCH_MAX_BYTES);
-    this.backoff =
-        new JitteredBackoff(
-            settings.get(ConsumerSettings.HANDLER_BACKOFF_MS),
-            settings.get(ConsumerSettings.HANDLER_BACKOFF_MAX_MS),
-            random);
+    this.backoff = JitteredBackoff.ofHandlers(settings, random);
     this.busyNanos = loop.nanoTime();
   }
 

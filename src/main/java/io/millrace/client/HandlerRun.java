@@ -3,7 +3,7 @@ package io.millrace.client;
 import io.millrace.model.TopicPartition;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +24,7 @@ final class HandlerRun {
   private int begun;
   private boolean isRecalled;
   private @Nullable Thread working;
+  private boolean hasFailed;
 
   HandlerRun(RecordChunk chunk, List<ConsumerRecord> records, long postedNanos) {
     this.chunk = chunk;
@@ -31,11 +32,16 @@ final class HandlerRun {
     this.records = records;
   }
 
-  void run(IntConsumer call, BooleanSupplier mayBegin, EventLoop clock) {
+  /**
+   * @param call makes the call with this index, and returns whether the next may follow
+   */
+  void run(IntPredicate call, BooleanSupplier mayBegin, EventLoop clock) {
     long startNanos = clock.nanoTime();
     for (int at = 0; at < Math.max(1, records.size()) && mayBegin.getAsBoolean() && begin(); at++) {
       try {
-        call.accept(at);
+        if (!call.test(at)) {
+          return;
+        }
       } finally {
         finishOwnCall();
       }
@@ -64,6 +70,21 @@ final class HandlerRun {
     }
   }
 
+  /** Counts the present call as failed, and so as unfinished. */
+  synchronized void fail() {
+    hasFailed = true;
+    working = null;
+  }
+
+  synchronized boolean hasFailed() {
+    return hasFailed;
+  }
+
+  /** The record of the last call that has begun; null if the handler takes the whole chunk. */
+  synchronized @Nullable ConsumerRecord lastBegun() {
+    return records.isEmpty() ? null : records.get(begun - 1);
+  }
+
   /**
    * Lets no more calls begin. Returns the number of those that have, or -1 if it was recalled
    * before.
@@ -74,9 +95,12 @@ final class HandlerRun {
     return count;
   }
 
-  /** The offset that the handler is working on in a partition; Long.MAX_VALUE if there is none. */
+  /**
+   * The offset that the handler is working on in a partition, or has failed at; Long.MAX_VALUE if
+   * there is none.
+   */
   synchronized long unfinishedOffset(TopicPartition partition) {
-    if (working == null || !partition.equals(chunk.topicPartition())) {
+    if ((working == null && !hasFailed) || !partition.equals(chunk.topicPartition())) {
       return Long.MAX_VALUE;
     }
     return records.isEmpty() ? chunk.firstOffset() : records.get(begun - 1).offset();

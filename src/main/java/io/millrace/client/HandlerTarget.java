@@ -5,12 +5,17 @@ import io.millrace.model.config.SettingValues;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The target that calls a plain handler, on the loop or in a {@link HandlerRun}. A record is
  * finished when the call has returned and, if the handler is a pipe's, its write has succeeded.
+ *
+ * <p>If a group member's handler throws, its record goes back into the queue, and its partition
+ * waits for a backoff. A consumer without a group continues with the next record.
  *
  * <p>Threading: the loop, unless a method says otherwise.
  */
@@ -25,9 +30,26 @@ final class HandlerTarget implements RecordTarget {
   private final ConsumerHandlers handlers;
   private final PipeWrites writes;
   private volatile @Nullable HandlerRun run;
+  private final HandlerBackoffs backoffs;
   private volatile boolean isPiped;
+  private @Nullable TopicPartition called; // The partition of the last call.
+  private SinceCall sinceCall = SinceCall.UNCHANGED;
 
-  HandlerTarget(SettingValues settings, EventLoop loop, ConsumerDelivery delivery) {
+  /** The changes to a partition since the handler was called with its record. */
+  private enum SinceCall {
+    UNCHANGED,
+    /** Its waiting records were dropped, for a seek or because the member gives it up. */
+    DROPPED,
+    /** A seek or an assignment has set its position. */
+    MOVED
+  }
+
+  /**
+   * @param backoffs holds back the partitions whose handler has thrown
+   */
+  HandlerTarget(
+      SettingValues settings, EventLoop loop, ConsumerDelivery delivery, HandlerBackoffs backoffs) {
+    this.backoffs = backoffs;
     this.settings = settings;
     this.loop = loop;
     this.isMember = !settings.get(ConsumerSettings.GROUP_ID).isEmpty();
@@ -46,7 +68,8 @@ final class HandlerTarget implements RecordTarget {
         handOver(new HandlerRun(chunk, List.of(), loop.nanoTime()));
       } else {
         delivery.passWhole(chunk);
-        handlers.deliver(chunk);
+        beginCall(chunk);
+        endCall(chunk, null, handlers.deliver(chunk));
       }
     }
   }
@@ -57,16 +80,81 @@ final class HandlerTarget implements RecordTarget {
     } else {
       ConsumerRecord record = cursor.next();
       delivery.pass(chunk, record);
-      handlers.deliver(record);
+      beginCall(chunk);
+      endCall(chunk, record, handlers.deliver(record));
+    }
+  }
+
+  private void beginCall(RecordChunk chunk) {
+    called = chunk.topicPartition();
+    sinceCall = SinceCall.UNCHANGED;
+  }
+
+  /** Takes a failed record back before the exception handler runs, which may commit or close. */
+  private void endCall(
+      RecordChunk chunk, @Nullable ConsumerRecord record, @Nullable Throwable thrown) {
+    if (thrown != null) {
+      if (isMember) {
+        repeat(chunk, record);
+      }
+      handlers.onThrown(thrown);
+    }
+  }
+
+  /** As the other method, on the thread of a run. Returns whether the next call may follow. */
+  private boolean endCall(HandlerRun present, @Nullable Throwable thrown) {
+    if (thrown == null) {
+      return true;
+    } else if (isMember) {
+      present.fail();
+    }
+    handlers.onThrown(thrown);
+    return !isMember;
+  }
+
+  /** Delivers a record again after a backoff, or the whole chunk if the record is null. */
+  private void repeat(RecordChunk chunk, @Nullable ConsumerRecord record) {
+    long offset = record == null ? chunk.firstOffset() : record.offset();
+    if (sinceCall == SinceCall.DROPPED) {
+      writes.fail(chunk.topic(), chunk.partition(), offset);
+    } else if (sinceCall == SinceCall.UNCHANGED) {
+      if (record == null) {
+        delivery.queue().putBack(chunk);
+      } else {
+        record.rewind();
+        delivery.queue().cursor(chunk).putBack(List.of(record));
+      }
+      delivery.delivered().rewind(chunk.topicPartition(), offset);
+      backoffs.begin(chunk.topicPartition(), offset);
+    }
+  }
+
+  /** The waiting records of these partitions were dropped. */
+  void onDropped(Predicate<TopicPartition> partitions) {
+    if (called != null && sinceCall == SinceCall.UNCHANGED && partitions.test(called)) {
+      sinceCall = SinceCall.DROPPED;
+    }
+    backoffs.forget(partitions);
+  }
+
+  /** A seek or an assignment has set the position of a partition. */
+  void onMoved(TopicPartition partition) {
+    if (partition.equals(called)) {
+      sinceCall = SinceCall.MOVED;
     }
   }
 
   private void handOver(HandlerRun next) {
     run = next;
-    IntConsumer call = handlers.callsOf(next);
+    beginCall(next.chunk);
+    IntFunction<@Nullable Throwable> calls = handlers.callsOf(next);
+    IntPredicate call = at -> endCall(next, calls.apply(at));
     Runnable end =
         () -> {
           recall();
+          if (next.hasFailed()) {
+            repeat(next.chunk, next.lastBegun());
+          }
           run = null;
           delivery.proceed();
         };
@@ -136,7 +224,10 @@ final class HandlerTarget implements RecordTarget {
   public CreditWindow.Grant moreCredit() {
     return delivery
         .credit()
-        .next(handlers.takesRecords() || handlers.takesChunks() ? delivery.wantedRecords() : 0);
+        .next(
+            handlers.takesRecords() || handlers.takesChunks() ? delivery.wantedRecords() : 0,
+            CreditWindow.Grant.NONE,
+            delivery.queue().pausedAmount());
   }
 
   @Override

@@ -36,4 +36,12 @@ final class JitteredBackoff {
     long full = backoff.delayMs(failures);
     return full - (full < 2 ? 0 : random.nextLong(full / 2));
   }
+
+  /** The backoff between the attempts of a group member's handler. */
+  static JitteredBackoff ofHandlers(SettingValues settings, RandomGenerator random) {
+    return new JitteredBackoff(
+        settings.get(ConsumerSettings.HANDLER_BACKOFF_MS),
+        settings.get(ConsumerSettings.HANDLER_BACKOFF_MAX_MS),
+        random);
+  }
 }

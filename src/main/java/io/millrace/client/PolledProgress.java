@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.TopicPartition;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +37,20 @@ final class PolledProgress implements FinishedOffsets {
   void reached(Map<TopicPartition, Long> positions) {
     processed.putAll(positions);
     polled = true;
+  }
+
+  /** Notes that a partition is processed at least up to this offset. */
+  void confirm(TopicPartition partition, long endOffsetExclusive) {
+    processed.computeIfPresent(partition, (same, known) -> Math.max(known, endOffsetExclusive));
+  }
+
+  /** The first unprocessed offset of each partition that has one before these positions. */
+  Map<TopicPartition, Long> before(Map<TopicPartition, Long> positions) {
+    Map<TopicPartition, Long> behind = new HashMap<>(processed);
+    behind
+        .entrySet()
+        .removeIf(each -> each.getValue() >= positions.getOrDefault(each.getKey(), 0L));
+    return behind;
   }
 
   /**

@@ -101,6 +101,12 @@ final class PrefetchQueue {
     release(events.remove());
   }
 
+  /** Undoes the removal of a chunk. */
+  void putBack(RecordChunk chunk) {
+    events.addFirst(chunk);
+    credit.onBack(new Grant(chunk.creditRecords(), chunk.sizeBytes()));
+  }
+
   private void release(ConsumerEvent event) {
     if (event instanceof RecordChunk chunk) {
       credit.onGone(chunk);
@@ -153,6 +159,11 @@ final class PrefetchQueue {
     }
     credit.onBack(asideAmount);
     asideAmount = Grant.NONE;
+  }
+
+  /** Whether events are set aside, so that later ones have passed them. */
+  boolean hasAside() {
+    return !aside.isEmpty();
   }
 
   Grant pausedAmount() {

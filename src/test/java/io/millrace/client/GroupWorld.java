@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>CommittedIsFinished: no commit passes a record whose work has not succeeded
  *   <li>OnlyAssigned: the listener has been told of each partition that is read, and of its loss
- *   <li>InOrder: process begins a record when those before it have finished
+ *   <li>InOrder: a handler begins a record when those before it have finished
  *   <li>AncestorsFirst: no record of a split's child is begun or committed before those below its
  *       ancestors' boundaries
  *   <li>NothingTwice: without faults, each record is finished once
@@ -59,6 +59,7 @@ final class GroupWorld {
 
   enum Mode {
     HANDLER,
+    CHUNKS,
     PIPE,
     PROCESS,
     BATCHES,
@@ -181,7 +182,11 @@ final class GroupWorld {
       consumer.rebalanceListener(this);
       ProcessOptions options = new ProcessOptions().concurrency(1 + random.nextInt(3));
       switch (mode) {
-        case HANDLER -> consumer.handler(record -> finish(begin(record)));
+        case HANDLER -> consumer.exceptionHandler(failure -> {}).handler(this::handle);
+        case CHUNKS ->
+            consumer
+                .exceptionHandler(failure -> {})
+                .chunkHandler(chunk -> chunk.forEach(this::handle));
         case PIPE -> pipe();
         case PROCESS -> consumer.process(options, record -> process(List.of(record)));
         case BATCHES -> consumer.processBatches(options, this::process);
@@ -191,6 +196,18 @@ final class GroupWorld {
                 record -> process(List.of(record)).map(done -> results(record)));
       }
       consumer.subscribe(Subscription.topics(ModelGroup.TOPIC));
+    }
+
+    private void handle(ConsumerRecord record) {
+      int partition = begin(record).partition();
+      require(record.offset() <= finished.get(partition).nextClearBit(0), "InOrder");
+      require(
+          group.unpassed(partition, each -> finished.get(each).nextClearBit(0)).isEmpty(),
+          "AncestorsFirst: a record");
+      if (isFault(30)) {
+        throw new IllegalStateException("the database is down");
+      }
+      finish(record);
     }
 
     private List<ProducerRecord> results(ConsumerRecord input) {

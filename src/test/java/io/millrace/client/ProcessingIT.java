@@ -511,7 +511,7 @@ class ProcessingIT {
 
     // when
     millrace
-        .consumer()
+        .consumer(Map.of("handler.backoff.ms", "30s"))
         .exceptionHandler(thrown::complete)
         .handler(
             record -> {

@@ -218,6 +218,7 @@ class VerticlesIT {
                           .compose(
                               done -> consumer.seek(StartPosition.offsets(Map.of(first, 500L))))
                           .onSuccess(done -> consumer.resume());
+                    } else if (record.offset() == 700 && !thrown.future().isComplete()) {
                       throw new IllegalStateException("the application's");
                     }
                   });
@@ -228,7 +229,11 @@ class VerticlesIT {
 
     // then
     assertThat(offsets)
-        .isEqualTo(LongStream.range(0, 2_000).filter(at -> at < 3 || at >= 500).boxed().toList());
+        .isEqualTo(
+            LongStream.concat(LongStream.rangeClosed(0, 700), LongStream.range(700, 2_000))
+                .filter(at -> at < 3 || at >= 500)
+                .boxed()
+                .toList());
     assertThat(commit.future().result()).isEqualTo(3);
     assertThat(thrown.future().result()).hasMessage("the application's");
     assertThat(committed()).isEqualTo(2_000);

@@ -201,6 +201,7 @@ final class JavaGroupMembersIT {
         while (!closed) {
           consumer.poll(Duration.ofSeconds(1)).forEach(r -> tally.read(name, r.valueText()));
         }
+        consumer.commit();
       } catch (InterruptedException | RuntimeException e) {
         tally.failed(name, e.toString());
       } finally {

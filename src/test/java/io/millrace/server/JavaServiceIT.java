@@ -40,7 +40,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -293,21 +292,17 @@ class JavaServiceIT {
 
   @ParameterizedTest
   @CsvSource({
-    "nothing, 0, 0",
-    "nothing, 4, 3",
-    "nothing, 10, 11",
-    "iterate, 10, 9",
-    "iterate-to-the-end, 10, 11",
-    "commit, 4, 11",
-    "commit-offset, 4, 4",
-    "remove, 4, 3",
-    "seek, 4, 7",
-    "seek-elsewhere, 4, 3"
+    "nothing, 0",
+    "poll, 11",
+    "commit, 11",
+    "commit-offset, 4",
+    "seek, 7",
+    "seek-elsewhere, 0"
   })
-  void shouldCommitAtItsCloseOnlyTheRecordsThatTheLoopHasPassed(
-      String action, int taken, long expected) throws Exception {
+  void shouldCommitAtItsCloseOnlyThePollsThatWereConfirmed(String action, long expected)
+      throws Exception {
     // given: one batch, which one poll returns, and its marker at offset 10
-    String name = "closed-" + action + taken;
+    String name = "closed-" + action;
     TopicPartition partition = TopicPartition.of(name, 0);
     create(name, 2);
     producer.sendTransaction(
@@ -318,18 +313,10 @@ class JavaServiceIT {
     try (BlockingConsumer consumer = subscribed(name, "enable.auto.commit", "true")) {
       List<ConsumerRecord> polled = consumer.poll(Await.LIMIT);
       assertThat(polled.size()).isEqualTo(10);
-      Iterator<ConsumerRecord> loop = polled.iterator();
-      for (int at = 0; at < taken; at++) {
-        ConsumerRecord record =
-            action.startsWith("iterate")
-                ? loop.next()
-                : action.equals("remove") ? polled.remove(0) : polled.get(at);
-        assertThat(record.offset()).isEqualTo(at);
-      }
       switch (action) {
-        case "iterate-to-the-end" -> assertThat(loop.hasNext()).isFalse();
+        case "poll" -> assertThat(consumer.poll(POLL)).isEmpty();
         case "commit" -> consumer.commit();
-        case "commit-offset" -> consumer.commit(Map.of(partition, CommittedOffset.at(taken)));
+        case "commit-offset" -> consumer.commit(Map.of(partition, CommittedOffset.at(4)));
         case "seek" -> consumer.seek(StartPosition.offsets(Map.of(partition, 7L)));
         case "seek-elsewhere" ->
             consumer.seek(StartPosition.offsets(Map.of(TopicPartition.of(name, 1), 0L)));

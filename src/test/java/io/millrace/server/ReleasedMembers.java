@@ -8,6 +8,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
+import io.millrace.client.Transaction;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.Vertx;
@@ -17,6 +18,7 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +128,10 @@ final class ReleasedMembers {
 
   /** A loop with automatic commits ends at offset 3. Returns where its group is then. */
   private String closeInThePoll(String topic) throws Exception {
-    create(topic, 10);
+    admin.createTopic(new TopicName(topic), 1, Map.of(), false);
+    // One batch, so that the first poll has all of it.
+    producer.sendTransaction(
+        Transaction.of(Collections.nCopies(10, ProducerRecord.ofText(topic, "k", "v"))));
     try (BlockingConsumer consumer =
         member(address, topic, Map.of("auto.offset.reset", "earliest"))) {
       consumer.subscribe(Subscription.topics(topic));
