@@ -139,8 +139,8 @@ public final class Admin {
    */
   public Future<TopicChange> createTopic(
       TopicName name, int partitions, Map<String, String> settings, boolean validateOnly) {
-    return change(
-        id -> new CreateTopic(id, name.value(), partitions, Map.copyOf(settings), validateOnly));
+    Map<String, String> given = Map.copyOf(settings);
+    return change(id -> new CreateTopic(id, name.value(), partitions, given, validateOnly));
   }
 
   /**
@@ -153,6 +153,7 @@ public final class Admin {
       int replicationFactor,
       Map<String, String> settings,
       boolean validateOnly) {
+    Map<String, String> given = Map.copyOf(settings);
     return requests
         .isSupported(Features.TOPIC_LOADS)
         .compose(
@@ -165,7 +166,7 @@ public final class Admin {
                                 name.value(),
                                 partitions,
                                 replicationFactor,
-                                Map.copyOf(settings),
+                                given,
                                 validateOnly))
                     : Future.failedFuture(
                         new StreamException(
@@ -181,7 +182,8 @@ public final class Admin {
 
   /** Changes settings of a topic; an empty value resets a setting to its default. */
   public Future<TopicChange> alterTopic(TopicName name, Map<String, String> changes) {
-    return change(id -> new AlterTopic(id, name.value(), Map.copyOf(changes)));
+    Map<String, String> given = Map.copyOf(changes);
+    return change(id -> new AlterTopic(id, name.value(), given));
   }
 
   /** Adds partitions to a topic until it has {@code totalPartitions}. */
@@ -417,7 +419,7 @@ public final class Admin {
    */
   public Future<List<GroupListing>> listGroups(
       Collection<String> states, Collection<String> types) {
-    return groups.list(states, types);
+    return groups.list(List.copyOf(states), List.copyOf(types));
   }
 
   /** A group and its members; fails with GROUP_ID_NOT_FOUND if there is none. */
@@ -434,12 +436,13 @@ public final class Admin {
    *     that does not exist has no committed offsets
    */
   public Future<List<GroupOffset>> groupOffsets(String group, Collection<TopicPartition> others) {
+    List<TopicPartition> named = List.copyOf(others);
     return groups
         .committed(group)
         .compose(
             committed -> {
               Map<TopicPartition, CommittedOffset> all = new LinkedHashMap<>(committed);
-              others.forEach(each -> all.putIfAbsent(each, CommittedOffset.NONE));
+              named.forEach(each -> all.putIfAbsent(each, CommittedOffset.NONE));
               return all.isEmpty()
                   ? Future.succeededFuture(List.of())
                   : onlineEnds(all.keySet()).map(ends -> GroupOffset.listOf(all, ends));
@@ -527,12 +530,12 @@ public final class Admin {
 
   /** Adds ACLs, all or none; returns how many are new. */
   public Future<Integer> addAcls(Collection<Acl> acls) {
-    return access.changeAcls(acls, false);
+    return access.changeAcls(List.copyOf(acls), false);
   }
 
   /** Deletes ACLs, all or none; returns how many there were. */
   public Future<Integer> deleteAcls(Collection<Acl> acls) {
-    return access.changeAcls(acls, true);
+    return access.changeAcls(List.copyOf(acls), true);
   }
 
   /** All quotas of clients. */
@@ -542,7 +545,7 @@ public final class Admin {
 
   /** Sets quotas, or removes those with a value of 0, all or none; returns how many changed. */
   public Future<Integer> changeQuotas(Collection<Quota> quotas) {
-    return access.changeQuotas(quotas);
+    return access.changeQuotas(List.copyOf(quotas));
   }
 
   /**

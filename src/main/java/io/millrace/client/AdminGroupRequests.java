@@ -38,9 +38,9 @@ final class AdminGroupRequests {
     this.requests = requests;
   }
 
-  Future<List<GroupListing>> list(Collection<String> states, Collection<String> types) {
+  Future<List<GroupListing>> list(List<String> states, List<String> types) {
     return requests.ask(
-        id -> new ListGroups(id, List.copyOf(states), List.copyOf(types)),
+        id -> new ListGroups(id, states, types),
         true,
         GroupsListed.class,
         listed ->

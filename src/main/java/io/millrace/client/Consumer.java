@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -188,8 +189,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    * is {@code group.id}, a hyphen and a random suffix. Results are partitioned by the {@code
    * partitioner.class} of the {@link MillraceClient}.
    *
-   * @param handler returns an empty list to write nothing. The records' buffers must not change
-   *     afterwards
+   * @param handler returns an empty list to write nothing
    */
   public Future<Void> transform(
       ProcessOptions options, Function<ConsumerRecord, Future<List<ProducerRecord>>> handler) {
@@ -369,7 +369,8 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     index, with KEY_IN_SEVERAL_PARTITIONS if the query has to name one
    */
   public Future<Optional<ConsumerRecord>> latest(LatestQuery query) {
-    return onLoop((Promise<Optional<ConsumerRecord>> done) -> keys.latest(query, done));
+    LatestQuery own = query.detached();
+    return onLoop((Promise<Optional<ConsumerRecord>> done) -> keys.latest(own, done));
   }
 
   /**
@@ -379,7 +380,8 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     INVALID_RESUME_TOKEN for a cursor of another topic
    */
   public Future<HistoryPage> history(HistoryQuery query) {
-    return onLoop((Promise<HistoryPage> done) -> keys.history(query, done));
+    HistoryQuery own = query.detached();
+    return onLoop((Promise<HistoryPage> done) -> keys.history(own, done));
   }
 
   /**
@@ -389,7 +391,8 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     has no index
    */
   public Future<RowPage> rows(RowQuery query) {
-    return onLoop((Promise<RowPage> done) -> keys.rows(query, done));
+    RowQuery own = query.prefix(Buffers.copy(query.prefix()));
+    return onLoop((Promise<RowPage> done) -> keys.rows(own, done));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.Buffers;
 import io.millrace.record.RecordText;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request for a page of the records of one key. By default it asks for the newest 50.
  *
- * @param key its remaining bytes, which must not change until the answer
+ * @param key its remaining bytes, as they are when the query is sent
  * @param isForward whether the oldest records come first
  * @param cursor of a {@link HistoryPage}, or {@link Consumer#startCursor()}; null to begin at an
  *     end
@@ -92,5 +93,10 @@ public record HistoryQuery(
   /** Leaves out the records whose timestamp is this time or later. */
   public HistoryQuery to(@Nullable Instant exclusive) {
     return new HistoryQuery(topic, key, isForward, cursor, limit, select, from, exclusive);
+  }
+
+  /** An equal query with bytes of its own. */
+  HistoryQuery detached() {
+    return new HistoryQuery(topic, Buffers.copy(key), isForward, cursor, limit, select, from, to);
   }
 }

@@ -102,7 +102,8 @@ final class Interception {
               Promise<TransformOutput> begun = Promise.promise();
               Function<List<ProducerRecord>, Future<List<RecordMetadata>>> keep =
                   sent -> {
-                    var output = new TransformOutput(List.copyOf(sent), Promise.promise());
+                    var output =
+                        new TransformOutput(ProducerRecord.detached(sent), Promise.promise());
                     begun.complete(output);
                     return output.written().future();
                   };

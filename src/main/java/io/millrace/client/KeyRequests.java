@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.client.PendingRequests.Reply;
+import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
@@ -152,9 +153,7 @@ final class KeyRequests {
   }
 
   static @Nullable ByteBuffer copy(@Nullable ByteBuffer bytes) {
-    return bytes == null
-        ? null
-        : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+    return bytes == null ? null : Buffers.copy(bytes);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.Buffers;
 import io.millrace.record.RecordText;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A question for the latest record of a key, in a topic with {@code key.index.enable}.
  *
- * @param key its remaining bytes, which must not change until the answer
+ * @param key its remaining bytes, as they are when the query is sent
  * @param partition where to look; {@link ProducerRecord#ANY_PARTITION} for all partitions
  * @param select as in a {@link Subscription}
  */
@@ -33,5 +34,10 @@ public record LatestQuery(String topic, ByteBuffer key, int partition, @Nullable
 
   public LatestQuery select(@Nullable String paths) {
     return new LatestQuery(topic, key, partition, paths);
+  }
+
+  /** An equal query with bytes of its own. */
+  LatestQuery detached() {
+    return new LatestQuery(topic, Buffers.copy(key), partition, select);
   }
 }

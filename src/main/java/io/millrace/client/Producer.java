@@ -249,7 +249,7 @@ public final class Producer {
         written -> written);
   }
 
-  /** Intercepts and counts records that are sent together. */
+  /** Intercepts, copies and counts records that are sent together. */
   private <T> Future<T> observe(
       List<ProducerRecord> records,
       Function<List<ProducerRecord>, Future<T>> send,
@@ -257,7 +257,7 @@ public final class Producer {
     int count = records.size();
     Future<T> result =
         interception
-            .sendAll(records, send, written)
+            .sendAll(records, intercepted -> send.apply(ProducerRecord.detached(intercepted)), written)
             .andThen(
                 done -> {
                   if (done.succeeded()) {
@@ -270,7 +270,7 @@ public final class Producer {
   }
 
   /**
-   * As {@link #sendTransaction}, for records whose sends the interceptor and the tracer have seen.
+   * As {@link #sendTransaction}, for records whose sends the interceptor and the tracer have seen, and whose bytes do not change.
    */
   Future<List<RecordMetadata>> write(Transaction transaction) {
     GroupPositions positions = transaction.positions();
@@ -360,7 +360,7 @@ public final class Producer {
     Objects.requireNonNull(id, "messageId");
     return observe(
         records,
-        intercepted -> write(new MessageSender.Message(id, condition, List.copyOf(intercepted))),
+        intercepted -> write(new MessageSender.Message(id, condition, intercepted)),
         MessageSender.Answer::records);
   }
 
@@ -391,7 +391,7 @@ public final class Producer {
       return Future.failedFuture(ClientExceptions.exhausted(memory));
     }
     Promise<T> promise = Promise.promise();
-    List<ProducerRecord> own = records.records().stream().map(ProducerRecord::duplicate).toList();
+    List<ProducerRecord> own = records.records();
     loop.execute(
         () -> {
           if (ended) {
@@ -415,7 +415,8 @@ public final class Producer {
   /** As {@link Consumer#latest(LatestQuery)}. */
   public Future<Optional<ConsumerRecord>> latest(LatestQuery query) {
     Promise<Optional<ConsumerRecord>> promise = loop.callbacks().promise();
-    loop.execute(() -> keys.latest(query, promise));
+    LatestQuery own = query.detached();
+    loop.execute(() -> keys.latest(own, promise));
     return promise.future();
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
@@ -14,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A record to send. Key and value are the remaining bytes of their buffers, which the producer
- * reads without moving their positions; they must not change until the record is acknowledged.
- * Reading from {@code key()} or {@code value()} before the send consumes those bytes; {@link
- * #keyText} and the like do not.
+ * reads without moving their positions. A send takes the bytes as they are at its call, so the
+ * buffers may be filled again once it has returned. Reading from {@code key()} or {@code value()}
+ * before the send consumes those bytes; {@link #keyText} and the like do not.
  *
  * @param topic name of the topic to send to
  * @param partition the partition, {@link #ANY_PARTITION} to let the partitioner choose
@@ -121,6 +122,15 @@ public record ProducerRecord(
   /** An equal record whose buffers share their bytes with this one's, but not their positions. */
   ProducerRecord duplicate() {
     return withBuffers(ByteBuffer::duplicate);
+  }
+
+  /** An equal record with bytes of its own. */
+  ProducerRecord detached() {
+    return withBuffers(Buffers::copy);
+  }
+
+  static List<ProducerRecord> detached(List<ProducerRecord> records) {
+    return records.stream().map(record -> record.detached()).toList();
   }
 
   /** The same record with a replacement for each of its buffers. */

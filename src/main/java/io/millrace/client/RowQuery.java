@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request for a page of a table's current rows. By default it asks for the first 50 keys.
  *
- * @param prefix the bytes with which the stored keys begin, which must not change until the answer
+ * @param prefix the bytes with which the stored keys begin, as they are when the query is sent
  * @param cursor the {@link RowPage#next} of an earlier page; null to begin at the first key
  * @param limit the maximum number of rows, from 1 to 1,000
  * @param select as in a {@link Subscription}

@@ -102,7 +102,7 @@ final class TopicQueues {
     }
     parked.add(
         new Parked(
-            everParked, record.duplicate(), sizeBound, reservedBytes, loop.nanoTime(), whoWaits));
+            everParked, record.detached(), sizeBound, reservedBytes, loop.nanoTime(), whoWaits));
     everParked++;
     if (locating != null && parked.size() == 1) {
       loop.execute(locating::proceed);

@@ -12,4 +12,9 @@ public final class Buffers {
     buffer.get(buffer.position(), bytes);
     return bytes;
   }
+
+  /** The remaining bytes in a new buffer; the given one's position stays. */
+  public static ByteBuffer copy(ByteBuffer buffer) {
+    return ByteBuffer.wrap(toArray(buffer));
+  }
 }

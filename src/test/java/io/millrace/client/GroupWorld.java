@@ -8,6 +8,7 @@ import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -76,6 +77,7 @@ final class GroupWorld {
   private final List<BitSet> finished;
   private final List<String> violations = new ArrayList<>(); // The client catches what is thrown.
   private final boolean hasFaults;
+  private final RuntimeException outage = new IllegalStateException("the database is down");
   private boolean isHealed;
 
   GroupWorld(long seed, Mode mode) {
@@ -117,7 +119,7 @@ final class GroupWorld {
     require(
         instances.stream().noneMatch(each -> each.host.isConnected()),
         "Progress: a connection is left");
-    assertThat(loop.reported()).as("%s, seed %s", mode, seed).isEmpty();
+    assertThat(loop.reported()).as("%s, seed %s", mode, seed).isSubsetOf(outage);
     assertThat(violations).as("%s, seed %s", mode, seed).isEmpty();
   }
 
@@ -177,16 +179,14 @@ final class GroupWorld {
     final Consumer consumer = new Consumer(ConsumerSettings.of(SETTINGS), loop, host, random);
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<Integer> busy = new HashSet<>();
+    private List<ProducerRecord> lastResults = List.of();
 
     Instance() {
       consumer.rebalanceListener(this);
       ProcessOptions options = new ProcessOptions().concurrency(1 + random.nextInt(3));
       switch (mode) {
-        case HANDLER -> consumer.exceptionHandler(failure -> {}).handler(this::handle);
-        case CHUNKS ->
-            consumer
-                .exceptionHandler(failure -> {})
-                .chunkHandler(chunk -> chunk.forEach(this::handle));
+        case HANDLER -> consumer.handler(this::handle);
+        case CHUNKS -> consumer.chunkHandler(chunk -> chunk.forEach(this::handle));
         case PIPE -> pipe();
         case PROCESS -> consumer.process(options, record -> process(List.of(record)));
         case BATCHES -> consumer.processBatches(options, this::process);
@@ -205,7 +205,7 @@ final class GroupWorld {
           group.unpassed(partition, each -> finished.get(each).nextClearBit(0)).isEmpty(),
           "AncestorsFirst: a record");
       if (isFault(30)) {
-        throw new IllegalStateException("the database is down");
+        throw outage;
       }
       finish(record);
     }
@@ -215,9 +215,14 @@ final class GroupWorld {
           isAlwaysRefused(input.offset()) || isFault(50)
               ? List.of("unwritten", ModelGroup.INVALID)
               : resultsOf(input.offset());
-      return values.stream()
-          .map(value -> ProducerRecord.ofText("out", "" + input.partition(), value))
-          .toList();
+      List<ProducerRecord> made =
+          values.stream()
+              .map(value -> ProducerRecord.ofText("out", "" + input.partition(), value))
+              .toList();
+      // The application uses the arrays of its last results again.
+      lastResults.forEach(old -> Arrays.fill(old.value().array(), (byte) '#'));
+      lastResults = made;
+      return made;
     }
 
     private Future<Boolean> skips(ConsumerRecord record, Throwable failure, int attempts) {
