@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * where {@link #send} works unless it would have to wait.
  */
 public final class BlockingProducer implements AutoCloseable {
+  /** The interval at which a waiting send looks whether its topic still fails. */
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final Producer producer;
   private final @Nullable Vertx owned;
   private final boolean mayHurry;
@@ -109,8 +112,9 @@ public final class BlockingProducer implements AutoCloseable {
     int maxBlockMs = producer.settings().get(ProducerSettings.MAX_BLOCK_MS);
     long deadline = producer.loop().nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxBlockMs);
     do {
-      if (!producer.awaitRoom(record, deadline - producer.loop().nanoTime())) {
-        throw ClientExceptions.exhausted(producer.memory());
+      long leftNanos = deadline - producer.loop().nanoTime();
+      if (!producer.awaitRoom(record, Math.min(leftNanos, LOOK_NANOS)) && leftNanos <= LOOK_NANOS) {
+        throw producer.exhausted(record);
       }
     } while (!producer.offer(record, callback));
   }

@@ -51,6 +51,20 @@ final class BufferMemory {
     return reserved.get();
   }
 
+  /** The use of memory beyond which a failing topic gets no more; see {@link FailingTopics}. */
+  long failingLimitBytes() {
+    return totalBytes - totalBytes / 4;
+  }
+
+  /** The room that must be free before a failing topic gets these bytes. */
+  long roomForFailing(long bytes) {
+    return Math.min(totalBytes, bytes + (totalBytes - failingLimitBytes()));
+  }
+
+  boolean hasRoom(long bytes) {
+    return reserved.get() + bytes <= totalBytes;
+  }
+
   boolean tryReserve(long bytes) {
     while (true) {
       long before = reserved.get();
@@ -76,6 +90,10 @@ final class BufferMemory {
     if (totalBytes - left >= leastWantedBytes) {
       signalAll();
     }
+    tellListeners();
+  }
+
+  void tellListeners() {
     listeners.forEach(Runnable::run);
   }
 
@@ -101,7 +119,7 @@ final class BufferMemory {
       for (long left = nanos; ; left = room.awaitNanos(left)) {
         // Set before the check: a release either sees it, or is seen.
         leastWantedBytes = Math.min(leastWantedBytes, bytes);
-        if (reserved.get() + bytes <= totalBytes) {
+        if (hasRoom(bytes)) {
           return true;
         } else if (left <= 0) {
           return false;

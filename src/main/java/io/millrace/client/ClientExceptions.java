@@ -39,6 +39,13 @@ final class ClientExceptions {
             + " bytes of buffer.memory: wait for some to be acknowledged");
   }
 
+  static StreamException exhaustedBy(String failingTopic) {
+    return new StreamException(
+        ErrorCode.BUFFER_EXHAUSTED,
+        "topic %s is missing or takes no records, and the last quarter of buffer.memory is kept for other topics: run millrace why"
+            .formatted(failingTopic));
+  }
+
   /** The broker lacks an optional feature. */
   static StreamException unsupported(String feature) {
     return new StreamException(

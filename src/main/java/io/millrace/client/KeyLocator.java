@@ -182,6 +182,11 @@ final class KeyLocator implements Reply {
     loop.execute(this::proceed);
   }
 
+  /** The reason why the last question got no answer; null if it got one. */
+  @Nullable StreamException lastFailure() {
+    return lastFailure;
+  }
+
   /** The error of records that have waited for too long; they are not written. */
   StreamException timedOut() {
     StreamException last = lastFailure;

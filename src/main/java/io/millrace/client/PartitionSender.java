@@ -275,6 +275,18 @@ final class PartitionSender {
     }
   }
 
+  /** The reason why the oldest batch is not written; null unless it has failed, or is this late. */
+  @Nullable String obstacle(long lateNanos) {
+    ProduceBatch oldest = inFlight.peek();
+    StreamException failure = oldest == null ? null : oldest.lastFailure();
+    if (failure != null) {
+      return ClientExceptions.reason(failure);
+    }
+    return oldest != null && oldest.isSent() && loop.nanoTime() - oldest.sentNanos() >= lateNanos
+        ? "its leader does not answer"
+        : null;
+  }
+
   boolean hasBatches() {
     return !inFlight.isEmpty() || queue.peek() != null;
   }

@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>No method blocks. {@code buffer.memory} bounds what waits: when it is used up, records are
  * refused with BUFFER_EXHAUSTED; {@link #stream()} pushes back before that, and {@link
- * BlockingProducer} waits.
+ * BlockingProducer} waits. A topic that is missing or takes no records leaves the last quarter to
+ * the others.
  *
  * <p>One class has all methods, since programs call them there; others send batches and
  * transactions.
@@ -206,9 +207,7 @@ public final class Producer {
       Interception.Send send = interception.begin(record);
       told = send == null ? callback : send.before(callback);
       refusal =
-          topics.offer(send == null ? record : send.record(), told)
-              ? null
-              : ClientExceptions.exhausted(memory);
+          topics.offer(send == null ? record : send.record(), told) ? null : exhausted(record);
     } catch (RuntimeException e) {
       refusal = ClientExceptions.of(e);
     }
@@ -257,7 +256,8 @@ public final class Producer {
     int count = records.size();
     Future<T> result =
         interception
-            .sendAll(records, intercepted -> send.apply(ProducerRecord.detached(intercepted)), written)
+            .sendAll(
+                records, intercepted -> send.apply(ProducerRecord.detached(intercepted)), written)
             .andThen(
                 done -> {
                   if (done.succeeded()) {
@@ -270,7 +270,8 @@ public final class Producer {
   }
 
   /**
-   * As {@link #sendTransaction}, for records whose sends the interceptor and the tracer have seen, and whose bytes do not change.
+   * As {@link #sendTransaction}, for records whose sends the interceptor and the tracer have seen,
+   * and whose bytes do not change.
    */
   Future<List<RecordMetadata>> write(Transaction transaction) {
     GroupPositions positions = transaction.positions();
@@ -387,8 +388,8 @@ public final class Producer {
   private <T> Future<T> sendTogether(
       Transaction records, boolean isTransaction, JointSend<T> send) {
     long sizeBytes = PreparedTransaction.sizeBoundBytes(records);
-    if (!memory.tryReserve(sizeBytes)) {
-      return Future.failedFuture(ClientExceptions.exhausted(memory));
+    if (!topics.tryReserve(records.records(), sizeBytes)) {
+      return Future.failedFuture(topics.exhausted(records.records()));
     }
     Promise<T> promise = Promise.promise();
     List<ProducerRecord> own = records.records();
@@ -435,16 +436,17 @@ public final class Producer {
     return memory.awaitRoom(topics.memoryFor(record), nanos);
   }
 
+  /** The error of a record that found no room. */
+  StreamException exhausted(ProducerRecord record) {
+    return topics.exhausted(List.of(record));
+  }
+
   boolean isOnLoop() {
     return loop.isCurrent();
   }
 
   SettingValues settings() {
     return settings;
-  }
-
-  BufferMemory memory() {
-    return memory;
   }
 
   EventLoop loop() {
@@ -562,7 +564,11 @@ public final class Producer {
    */
   public WriteStream<ProducerRecord> stream() {
     return new ProducerStream(
-        loop, memory, this::send, () -> loop.callbacks().followsContexts() ? flush() : close());
+        loop,
+        memory,
+        topics::failingBytesBeside,
+        this::send,
+        () -> loop.callbacks().followsContexts() ? flush() : close());
   }
 
   /** There is a new connection; brokers may have changed while there was none. */

@@ -6,6 +6,7 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.WriteStream;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ProducerStream implements WriteStream<ProducerRecord> {
   private final EventLoop loop;
   private final BufferMemory memory;
+  private final ToLongFunction<String> failingBytesBeside;
   private final Function<ProducerRecord, Future<RecordMetadata>> send;
   private final Supplier<Future<Void>> finish;
   private final Callbacks callbacks;
@@ -27,18 +29,22 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
   private volatile boolean isEnding;
   private volatile @Nullable Throwable unreported;
   private volatile long maxBytes;
+  private volatile String lastTopic = "";
   private volatile @Nullable Handler<Throwable> onFailure;
 
   /**
+   * @param failingBytesBeside the memory of failing topics that does not count for a given topic
    * @param finish flushes or closes the producer when the stream ends
    */
   ProducerStream(
       EventLoop loop,
       BufferMemory memory,
+      ToLongFunction<String> failingBytesBeside,
       Function<ProducerRecord, Future<RecordMetadata>> send,
       Supplier<Future<Void>> finish) {
     this.loop = loop;
     this.memory = memory;
+    this.failingBytesBeside = failingBytesBeside;
     this.send = send;
     this.finish = finish;
     this.maxBytes = memory.totalBytes() / 2;
@@ -53,6 +59,7 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
 
   @Override
   public Future<Void> write(ProducerRecord record) {
+    lastTopic = record.topic();
     return send.apply(record).onFailure(this::failed).mapEmpty();
   }
 
@@ -87,9 +94,17 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
     return this;
   }
 
+  /** The use of memory at which the queue has its size divided by this number. */
+  private long markBytes(int divisor) {
+    long failingBytes = failingBytesBeside.applyAsLong(lastTopic);
+    long sizeBytes =
+        failingBytes == 0 ? maxBytes : Math.min(maxBytes, (memory.totalBytes() - failingBytes) / 2);
+    return failingBytes + sizeBytes / divisor;
+  }
+
   @Override
   public boolean writeQueueFull() {
-    boolean isFull = memory.reservedBytes() >= maxBytes;
+    boolean isFull = memory.reservedBytes() >= markBytes(1);
     if (isFull && callbacks.followsContexts()) {
       awaitRoom();
     }
@@ -126,7 +141,7 @@ final class ProducerStream implements WriteStream<ProducerRecord> {
   }
 
   private synchronized void onRelease() {
-    if (awaitsRoom && drain != null && memory.reservedBytes() <= maxBytes / 2) {
+    if (awaitsRoom && drain != null && memory.reservedBytes() <= markBytes(2)) {
       awaitsRoom = false;
       memory.removeListener(listener);
       drain.run();

@@ -31,6 +31,7 @@ final class ProducerTopics {
   private final RecordSender sender;
   private final JitteredBackoff retryBackoff;
   private final TopicDirectory directory;
+  private final FailingTopics failing;
   private final Runnable onChange;
   private final ConcurrentHashMap<String, TopicQueues> topics = new ConcurrentHashMap<>();
   private final Map<String, Known> known = new HashMap<>(); // The loop's.
@@ -66,6 +67,7 @@ final class ProducerTopics {
     this.sender = sender;
     this.retryBackoff = retryBackoff;
     this.onChange = onChange;
+    this.failing = new FailingTopics(loop, memory, this::partitionsOf);
     this.directory =
         new TopicDirectory(
             sender.connection(),
@@ -96,11 +98,47 @@ final class ProducerTopics {
     return queues == null ? queuesOf(name) : queues;
   }
 
-  /** The most memory that a record may need. */
+  private List<PartitionSender> partitionsOf(String topic) {
+    Known found = known.get(topic);
+    return found == null ? List.of() : found.partitions();
+  }
+
+  private boolean isFailing(String topic) {
+    TopicQueues queues = topics.get(topic);
+    return queues != null && queues.isFailing();
+  }
+
+  /**
+   * Reserves memory for records that are sent in one request, and returns whether there was room.
+   */
+  boolean tryReserve(List<ProducerRecord> records, long bytes) {
+    return (memory.hasRoom(memory.roomForFailing(bytes))
+            || records.stream().noneMatch(record -> isFailing(record.topic())))
+        && memory.tryReserve(bytes);
+  }
+
+  /** The error of records that found no room. */
+  StreamException exhausted(List<ProducerRecord> records) {
+    return records.stream()
+        .map(ProducerRecord::topic)
+        .filter(this::isFailing)
+        .findFirst()
+        .map(ClientExceptions::exhaustedBy)
+        .orElseGet(() -> ClientExceptions.exhausted(memory));
+  }
+
+  /** The memory of the failing topics, or 0 if this topic is one of them. */
+  long failingBytesBeside(String topic) {
+    long bytes = failing.heldBytes();
+    return bytes == 0 || isFailing(topic) ? 0 : bytes;
+  }
+
+  /** The most room that a record may need. */
   long memoryFor(ProducerRecord record) {
     long aloneBytes = ProduceBatch.sizeBound(record) + ProduceBatch.OVERHEAD_BYTES;
     long usualBytes = Math.max(limits.maxMemoryBytes(), TopicQueues.MIN_LOCATED_BYTES);
-    return Math.max(usualBytes, aloneBytes);
+    long bytes = Math.max(usualBytes, aloneBytes);
+    return isFailing(record.topic()) ? memory.roomForFailing(bytes) : bytes;
   }
 
   private TopicQueues queuesOf(String topic) {
@@ -134,6 +172,7 @@ final class ProducerTopics {
     if (queues == null || partitions == 0) {
       return;
     }
+    failing.forget(queues);
     Known before = known.get(topic);
     if (before != null
         && before.topicId().equals(topicId)
@@ -197,12 +236,21 @@ final class ProducerTopics {
     return created;
   }
 
+  /** The broker does not have the topic, which may still come. */
+  void onMissing(String topic, StreamException answer) {
+    TopicQueues queues = topics.get(topic);
+    if (queues != null) {
+      failing.onMissing(queues, answer);
+    }
+  }
+
   /** The topic cannot be used, and asking again will not help. */
   void onHopeless(String topic, StreamException failure) {
     TopicQueues queues = topics.get(topic);
     if (queues != null && !queues.isKnown()) {
       // Whoever sends to it again makes us ask again.
       topics.remove(topic);
+      failing.forget(queues);
       queues.refuse(failure);
       onChange.run();
     }
@@ -222,6 +270,7 @@ final class ProducerTopics {
         queues.expireParked(nanos, stillUnknown(queues.topic()));
       }
     }
+    failing.check(topics.values(), sender.connection().isReady());
     onChange.run();
   }
 

@@ -109,6 +109,7 @@ final class TopicDirectory {
         new StreamException(error, "topic " + topic + ": " + error.sentence());
     if (error.retriable()) {
       lastFailures.put(topic, failure);
+      topics.onMissing(topic, failure);
     } else {
       wanted.remove(topic);
       topics.onHopeless(topic, failure);

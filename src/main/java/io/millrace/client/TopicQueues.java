@@ -34,6 +34,7 @@ final class TopicQueues {
   private volatile int filling = -1; // Where batches without a chosen partition go now.
 
   private volatile @Nullable KeyLocator locator;
+  private volatile boolean isFailing;
 
   // Guarded by parked.
   private final ArrayDeque<Parked> parked = new ArrayDeque<>();
@@ -70,6 +71,20 @@ final class TopicQueues {
     return queues != null;
   }
 
+  /** See {@link FailingTopics}. */
+  void setFailing(boolean fails) {
+    isFailing = fails;
+  }
+
+  boolean isFailing() {
+    return isFailing;
+  }
+
+  /** True if the topic fails, and these bytes would be taken from the part of the others. */
+  boolean exceedsItsPart(long bytes) {
+    return isFailing && !memory.hasRoom(memory.roomForFailing(bytes));
+  }
+
   /**
    * Takes a record in.
    *
@@ -78,6 +93,9 @@ final class TopicQueues {
    */
   boolean append(
       ProducerRecord record, long sizeBound, @Nullable Completable<RecordMetadata> whoWaits) {
+    if (exceedsItsPart(sizeBound)) {
+      return false;
+    }
     List<PartitionQueue> known = queues;
     if (known == null || locator != null) {
       synchronized (parked) {
@@ -309,6 +327,26 @@ final class TopicQueues {
       }
     }
     drop(expired, cause);
+  }
+
+  /** Fails the last parked records until so many bytes are free, and returns how many are. */
+  long failNewest(long bytes, StreamException cause) {
+    ArrayDeque<Parked> newest = new ArrayDeque<>();
+    long freedBytes = 0;
+    synchronized (parked) {
+      while (freedBytes < bytes && parked.size() > 1) {
+        newest.addFirst(parked.removeLast());
+        freedBytes += newest.element().reservedBytes();
+      }
+    }
+    drop(List.copyOf(newest), cause);
+    return freedBytes;
+  }
+
+  long parkedBytes() {
+    synchronized (parked) {
+      return parked.stream().mapToLong(Parked::reservedBytes).sum();
+    }
   }
 
   /** Fails all the records that wait for their topic, and those that come to wait. */

@@ -56,6 +56,7 @@ final class ModelBroker implements Wire.Opener {
   private int batchesPerMs = Integer.MAX_VALUE;
   private int tooLarge;
   private String invalidValue;
+  private String refusedTopic = "";
   private Map<String, String> shownSettings = Map.of();
   private final List<Refusal> refusals = new ArrayList<>();
 
@@ -103,6 +104,11 @@ final class ModelBroker implements Wire.Opener {
   /** Refuses each uncompressed batch with this text, as a schema does. */
   void refuseValue(String value) {
     invalidValue = value;
+  }
+
+  /** Refuses each batch of a topic, as if it lacked replicas. */
+  void refuseTopic(String topic) {
+    refusedTopic = topic;
   }
 
   void showSettings(Map<String, String> ofTopics) {
@@ -281,6 +287,8 @@ final class ModelBroker implements Wire.Opener {
       int delayMs = ackDelayMs < 0 ? random.nextInt(8) : ackDelayMs;
       if (partition >= topics.get(topic).size()) {
         answer(id, failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), delayMs, acks);
+      } else if (topic.equals(refusedTopic)) {
+        answer(id, failure(ErrorCode.NOT_ENOUGH_REPLICAS), delayMs, acks);
       } else if (batch.remaining() > maxBatchBytes) {
         tooLarge++;
         answer(id, failure(ErrorCode.MESSAGE_TOO_LARGE), delayMs, acks);
