@@ -119,10 +119,14 @@ public final class BlockingConsumer implements AutoCloseable {
     resume(paused());
     isBehindCommit = false;
     isTable = subscription.isTable();
+    if (!consumer.isInGroup() && subscription.start() instanceof StartPosition.Offsets given) {
+      positions.putAll(given.offsets()); // They remain if the wait fails or is interrupted.
+    }
     // Asked for where nothing has been delivered yet: on the loop, as soon as it is open.
-    moveTo(
-        awaitOnLoop(
-            () -> consumer.subscribe(subscription).compose(opened -> consumer.positions())));
+    Map<TopicPartition, Long> begun =
+        awaitOnLoop(() -> consumer.subscribe(subscription).compose(opened -> consumer.positions()));
+    positions.clear();
+    moveTo(begun);
   }
 
   /** Makes a call on the loop, so that its stages run there even if the broker answers at once. */

@@ -35,8 +35,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records come to {@link #handler} one by one, or to {@link #chunkHandler}, which is faster. The
  * broker sends no records before one of them is set. A record counts as handled when that handler
- * returns. If it throws, a member of a group gets the record or chunk again after a backoff, while its other partitions continue. A consumer without a group continues with the next one. For work that finishes later, use {@link #process}, {@link #processBatches},
- * {@link #transform} or {@link #pipeTo}.
+ * returns. If it throws, a member of a group gets the record or chunk again after a backoff, while
+ * its other partitions continue. A consumer without a group continues with the next one. For work
+ * that finishes later, use {@link #process}, {@link #processBatches}, {@link #transform} or {@link
+ * #pipeTo}.
  *
  * <pre>{@code
  * Consumer orders = millrace.consumer(Map.of("group.id", "shipping"));
@@ -329,11 +331,16 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   /**
    * The position of each partition: the offset from which reading continues after the last record
    * that was handled. It does not pass an unfinished write of a pipe.
+   *
+   * <p>Outside a group, the positions outlast {@link #unsubscribe} and {@link #close}. Before
+   * {@link #subscribe} is complete, they are the offsets that it was given. With another start, the
+   * call waits for the subscription, and fails if that ends first.
    */
   public Future<Map<TopicPartition, Long>> positions() {
     FinishedOffsets seen = target.seenByCaller();
     return onLoop(
-        (Promise<Map<TopicPartition, Long>> done) -> done.complete(handled(seen).offsets()));
+        (Promise<Map<TopicPartition, Long>> done) ->
+            stream.givenStart().offsets(() -> handled(seen).offsets()).onComplete(done));
   }
 
   private ConsumerPositions handled(FinishedOffsets seen) {
@@ -342,14 +349,18 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   /**
    * A resume token, from which {@link StartPosition#resume} continues after the last record that
-   * was handled, on any node of this cluster and over any transport; fails with CLOSED before
-   * {@link #subscribe} is complete.
+   * was handled, on any node of this cluster and over any transport. Before {@link #subscribe} is
+   * complete, it is the token that was given, and with another start the call fails with CLOSED.
+   * Outside a group, the token outlasts {@link #unsubscribe} and {@link #close}.
    */
   public Future<String> resumeToken() {
     FinishedOffsets seen = target.seenByCaller();
     return onLoop(
         (Promise<String> done) -> {
-          if (stream.isEstablished()) {
+          String given = stream.givenStart().token();
+          if (given != null) {
+            done.complete(given);
+          } else if (stream.isEstablished() || stream.givenStart().hasBegun()) {
             done.complete(stream.resumeToken(handled(seen)));
           } else {
             done.fail(ClientExceptions.closed("subscription"));

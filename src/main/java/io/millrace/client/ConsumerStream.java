@@ -57,6 +57,7 @@ final class ConsumerStream implements Connection.Listener {
   private String clusterId = "";
   private final ConsumerPositions startPositions = new ConsumerPositions();
   private final TableContinuation table = new TableContinuation();
+  private final GivenStart givenStart = new GivenStart();
   private boolean established; // The received positions are known.
   private @Nullable MemberHandover handover;
   private @Nullable Completable<Void> opening;
@@ -136,6 +137,10 @@ final class ConsumerStream implements Connection.Listener {
     return established;
   }
 
+  GivenStart givenStart() {
+    return givenStart;
+  }
+
   String startCursor() {
     return startPositions.resumeToken(clusterId);
   }
@@ -160,6 +165,7 @@ final class ConsumerStream implements Connection.Listener {
       return;
     }
     unsubscribe();
+    delivery.delivered().clear();
     Subscription started = subscription.from(start);
     state.beginSubscription(started);
     opening = whenOpen;
@@ -167,6 +173,8 @@ final class ConsumerStream implements Connection.Listener {
     delivery.begin(started);
     if (group != null) {
       group.begin();
+    } else {
+      givenStart.set(start);
     }
     if (connection.isReady()) {
       open();
@@ -178,7 +186,6 @@ final class ConsumerStream implements Connection.Listener {
   /** Ends the subscription; what was not delivered is dropped. */
   void unsubscribe() {
     leave(ClientExceptions.closed("subscription"));
-    delivery.delivered().clear();
   }
 
   private void leave(StreamException cause) {
@@ -199,6 +206,7 @@ final class ConsumerStream implements Connection.Listener {
     delivery.queue().dropEnd();
     Completable<Void> pendingOpen = opening;
     opening = null;
+    givenStart.onEnded(cause);
     seeks.fail(cause);
     if (pendingOpen != null) {
       pendingOpen.fail(cause);
@@ -393,7 +401,7 @@ final class ConsumerStream implements Connection.Listener {
     TableContinuation.Doubt doubt =
         subscription.isTable() ? TableContinuation.doubt(message, receiver.positions()) : null;
     if (doubt != null) {
-      resetTable(doubt.topic(), doubt.cause());
+      resetTable(doubt);
     } else if (message instanceof Subscribed subscribed) {
       onSubscribed(subscribed);
     } else if (message instanceof TableOpened opened) {
@@ -410,21 +418,18 @@ final class ConsumerStream implements Connection.Listener {
     }
   }
 
-  private void resetTable(String topic, String cause) {
+  private void resetTable(TableContinuation.Doubt doubt) {
     connection.send(new Unsubscribe(state.streamId()));
     state.toNone();
     established = false;
+    givenStart.set(StartPosition.table());
     delivery.delivered().clear();
     receiver.rewind();
     if (delivery.handlers().hasTableListener()) {
       open();
       delivery.handlers().resetTable();
     } else {
-      failSubscription(
-          new StreamException(
-              ErrorCode.OFFSET_OUT_OF_RANGE,
-              "the table of '%s' may have missed deletions (%s): forget its rows and subscribe again, or set a TableListener"
-                  .formatted(topic, cause)));
+      failSubscription(doubt.error());
     }
   }
 
@@ -437,6 +442,9 @@ final class ConsumerStream implements Connection.Listener {
       startPositions.setAll(receiver.positions());
     }
     established = true;
+    if (group == null) {
+      givenStart.onBegun();
+    }
     Completable<Void> pendingOpen = opening;
     opening = null;
     if (pendingOpen != null) {
@@ -507,6 +515,7 @@ final class ConsumerStream implements Connection.Listener {
       group.onStreamLost();
       group.end();
     }
+    givenStart.onEnded(ClientExceptions.closed("subscription"));
     seeks.fail(ClientExceptions.closed("subscription"));
     delivery.onEvent(new StreamEnd(reason));
   }

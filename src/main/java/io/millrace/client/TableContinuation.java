@@ -1,6 +1,8 @@
 package io.millrace.client;
 
+import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
 import io.millrace.protocol.stream.ResumeToken;
@@ -26,7 +28,15 @@ final class TableContinuation {
   private @Nullable Position identity;
 
   /** The reason why a table may have missed deletions in a topic. */
-  record Doubt(String topic, String cause) {}
+  record Doubt(String topic, String cause) {
+    /** The error for an application without a {@link TableListener}. */
+    StreamException error() {
+      return new StreamException(
+          ErrorCode.OFFSET_OUT_OF_RANGE,
+          "the table of '%s' may have missed deletions (%s): forget its rows and subscribe again, or set a TableListener"
+              .formatted(topic, cause));
+    }
+  }
 
   /**
    * The reason to read a table anew, if the message shows one. A damaged batch is none, because a

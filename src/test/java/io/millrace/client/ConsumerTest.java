@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsumerTest {
@@ -551,5 +552,53 @@ class ConsumerTest {
     // then
     assertThat(events).containsExactly("caught up", "error MESSAGE_TOO_LARGE", "end");
     assertThat(settled(consumer.positions()).result().values()).containsExactly(0L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void shouldReportItsPlaceAfterItsEndAndBeforeTheNextBegin(boolean byToken, boolean closes) {
+    // given
+    broker.write(TOPIC, 0, List.of("a", "b"));
+    Consumer consumer = consumer().handler(record -> events.add(record.valueText()));
+    settled(consumer.subscribe(Subscription.topics(TOPIC)));
+    loop.runFor(100);
+    broker.down(true);
+    broker.write(TOPIC, 0, List.of("c"));
+    loop.runFor(100);
+
+    // when: it changes its subscription three times without a broker
+    for (int change = 0; change < 3; change++) {
+      settled(closes ? consumer.close() : consumer.unsubscribe());
+      StartPosition place =
+          byToken
+              ? StartPosition.resume(settled(consumer.resumeToken()).result())
+              : StartPosition.offsets(settled(consumer.positions()).result());
+      consumer = closes ? consumer().handler(record -> events.add(record.valueText())) : consumer;
+      consumer.subscribe(Subscription.topics(TOPIC).from(place));
+    }
+    broker.down(false);
+    loop.runFor(3_000);
+
+    // then
+    assertThat(events).containsExactly("a", "b", "caught up", "c", "caught up");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldReportNoPositionsThatWouldSkipToTheEnd(boolean closes) {
+    // given
+    broker.write(TOPIC, 0, List.of("a"));
+    Consumer consumer = consumer();
+    consumer.subscribe(Subscription.topics(TOPIC).from(StartPosition.earliest()));
+
+    // when
+    Future<Map<TopicPartition, Long>> positions = consumer.positions();
+    if (closes) {
+      consumer.close();
+    }
+
+    // then
+    assertThat(settled(positions).result())
+        .isEqualTo(closes ? null : Map.of(TopicPartition.of(TOPIC, 0), 0L));
   }
 }
