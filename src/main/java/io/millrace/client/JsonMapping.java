@@ -47,7 +47,8 @@ import org.slf4j.LoggerFactory;
 /** The mapping between objects and JSON behind {@link Serde#json} and its typed variant. */
 final class JsonMapping {
   private static final Logger LOG = LoggerFactory.getLogger(Serde.class);
-  private static final JsonMapping PLAIN = new JsonMapping(new OwnAnnotations(), JsonMapping::warn);
+  private static final JsonMapping PLAIN =
+      new JsonMapping(new OwnAnnotations(), JsonMapping::refuseUntyped);
   private static final JsonMapping TYPED =
       new JsonMapping(
           AnnotationIntrospector.pair(new OwnAnnotations(), new SealedTypes()),
@@ -163,11 +164,11 @@ final class JsonMapping {
     }
   }
 
-  private static void warn(Class<?> declared) {
-    LOG.warn(
-        "Serde.json writes {} without the class of its value, so it cannot read the record again. Use {}.",
-        declared.getName(),
-        declared.isSealed() ? "Serde.jsonWithType" : "Serde.of with your own mapper");
+  private static void refuseUntyped(Class<?> declared) {
+    throw new StreamException(
+        ErrorCode.INVALID_CONFIG,
+        "Serde.json would write %s without the class of its value, so it could not be read again; %suse Serde.jsonWithType, or give your own mapper to Serde.of"
+            .formatted(declared.getName(), declared.isSealed() ? "" : "seal it and "));
   }
 
   private static void refuse(Class<?> declared) {

@@ -38,8 +38,8 @@ public interface Serde<T> {
   /**
    * JSON, for records, beans, maps, lists and Vert.x's JSON types. Unknown fields are ignored, and
    * times are ISO 8601. For other rules, give the methods of your own mapper to {@link #of}. The
-   * class of a value is not stored, so a sealed or abstract type cannot be read again, and writing
-   * one logs a warning.
+   * class of a value is not stored, so writing a sealed or abstract type fails with INVALID_CONFIG;
+   * see {@link #jsonWithType}.
    */
   static <T> Serde<T> json(Class<T> type) {
     return JsonMapping.of(type);

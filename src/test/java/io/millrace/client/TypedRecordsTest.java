@@ -144,20 +144,35 @@ class TypedRecordsTest {
   }
 
   @Test
-  void shouldKeepTheBytesOfASealedTypeAndWarnOnce() {
-    try (LogLines log = new LogLines(Serde.class)) {
-      // when
-      ProducerRecord.of("t", "k", new Order(1, Instant.EPOCH), Serde.json(Order.class));
-      ProducerRecord.of("t", "k", new Closed(), Serde.json(Event.class));
-      ProducerRecord sent =
-          ProducerRecord.of("t", "k", new Cancelled("1"), Serde.json(Event.class));
-      ProducerRecord.of(
-          "t", "k", new Story("", List.of(), Optional.empty()), Serde.json(Story.class));
+  void shouldRefuseToWriteAValueWithoutItsClass() {
+    // given
+    List<Runnable> writes =
+        List.of(
+            () -> ProducerRecord.of("t", "k", new Closed(), Serde.json(Event.class)),
+            () -> ProducerRecord.of("t", "k", new Cancelled("1"), Serde.json(Event.class)),
+            () ->
+                ProducerRecord.of(
+                    "t", "k", new Story("", List.of(), Optional.empty()), Serde.json(Story.class)),
+            () -> ProducerRecord.of("t", "k", new Job("a", null), Serde.json(Job.class)));
 
-      // then
-      assertThat(received(sent).valueText()).isEqualTo("{\"id\":\"1\"}");
-      assertThat(log.all()).hasSize(3).allMatch(line -> line.contains("Serde.jsonWithType"));
+    // when // then
+    for (Runnable write : writes) {
+      assertThatThrownBy(write::run)
+          .hasMessageContaining("Serde.jsonWithType")
+          .isInstanceOfSatisfying(
+              StreamException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIG));
     }
+  }
+
+  @Test
+  void shouldWriteOneClassOfASealedTypeAsItIs() {
+    // when
+    ProducerRecord own =
+        ProducerRecord.of("t", "k", new Cancelled("1"), Serde.json(Cancelled.class));
+    ProducerRecord any = ProducerRecord.of("t", "k", new Cancelled("1"), Serde.json(Object.class));
+
+    // then
+    assertThat(List.of(own.valueText(), any.valueText())).containsOnly("{\"id\":\"1\"}");
   }
 
   @Test
