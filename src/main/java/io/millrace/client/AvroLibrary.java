@@ -151,9 +151,25 @@ final class AvroLibrary {
 
   /** The classes and conversions that the records of a class are made of. */
   private Object modelOf(Class<?> type) {
-    return isGenerated(type)
-        ? callStatic("specific.SpecificData", "getForClass", type)
-        : callStatic("generic.GenericData", "get");
+    if (!isGenerated(type)) {
+      return callStatic("generic.GenericData", "get");
+    }
+    Object own = callStatic("specific.SpecificData", "getForClass", type);
+    if (Objects.equals(call(own, "getClassLoader"), type.getClassLoader())) {
+      return own;
+    }
+    // That model loads classes by their names with Avro's loader, which may find other copies.
+    try {
+      Object model =
+          type("specific.SpecificData")
+              .getConstructor(ClassLoader.class)
+              .newInstance(type.getClassLoader());
+      ((Collection<?>) call(own, "getConversions"))
+          .forEach(conversion -> call(model, "addLogicalTypeConversion", conversion));
+      return model;
+    } catch (ReflectiveOperationException e) {
+      throw unusable(e);
+    }
   }
 
   /** A model that writes a logical type given as its Java type, as well as in its raw form. */

@@ -2,6 +2,8 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.InvocationTargetException;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +73,36 @@ final class ClientExceptions {
         failure);
   }
 
+  /**
+   * As {@link #ofSerde}, for a record that was read. A failed cast, or a class that cannot be
+   * loaded or accessed, is the program's fault. As that of a record, it would have every valid one
+   * skipped.
+   */
+  static StreamException ofDecoding(String what, Exception failure) {
+    boolean isOfProgram =
+        !(failure instanceof StreamException)
+            && causes(failure)
+                .anyMatch(
+                    cause ->
+                        cause instanceof ClassCastException
+                            || cause instanceof LinkageError
+                            || cause instanceof TypeNotPresentException
+                            || cause instanceof InaccessibleObjectException
+                            // A constructor may have refused the record's values.
+                            || (cause instanceof ReflectiveOperationException
+                                && !(cause instanceof InvocationTargetException)));
+    return isOfProgram
+        ? new StreamException(ErrorCode.INVALID_CONFIG, what + ": " + reason(failure), failure)
+        : ofSerde(what, failure);
+  }
+
+  private static Stream<Throwable> causes(@Nullable Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(5);
+  }
+
   /** The text of an exception and of its first causes. */
   static String withCauses(@Nullable Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .limit(5)
+    return causes(failure)
         .map(String::valueOf)
         .reduce((text, cause) -> text.contains(cause) ? text : text + "; caused by " + cause)
         .orElse("");

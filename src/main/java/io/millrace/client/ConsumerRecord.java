@@ -71,7 +71,8 @@ public record ConsumerRecord(
    *
    * @return null for a tombstone
    * @throws StreamException that names topic, partition and offset: INVALID_RECORD if the record is
-   *     at fault, or the error of the schema registry
+   *     at fault, INVALID_CONFIG if the application's classes are, or the error of the schema
+   *     registry
    */
   public <T> @Nullable T value(Serde<T> serde) {
     return decode("value", valueBytes(), serde);
@@ -83,7 +84,8 @@ public record ConsumerRecord(
     } catch (IOException | RuntimeException e) {
       throw RecordOrigin.of(
           location(),
-          ClientExceptions.ofSerde("the " + part + " of " + location() + " cannot be decoded", e));
+          ClientExceptions.ofDecoding(
+              "the " + part + " of " + location() + " cannot be decoded", e));
     }
   }
 

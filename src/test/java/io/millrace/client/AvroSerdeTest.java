@@ -15,6 +15,7 @@ import io.millrace.record.RecordHeader;
 import io.millrace.schema.format.SchemaPrefix;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -244,5 +245,26 @@ final class AvroSerdeTest {
 
   private static <T> byte[] rewritten(Serde<T> serde, byte[] bytes) throws IOException {
     return serde.serialize("t", received(bytes).value(serde));
+  }
+
+  @Test
+  void shouldMakeTheClassThatItWasGivenWhenAnotherLoaderHasACopy() throws IOException {
+    // given: a loader that defines the class again, as Spring Boot's DevTools do
+    byte[] code;
+    try (InputStream file = GeneratedSale.class.getResourceAsStream("GeneratedSale.class")) {
+      code = file.readAllBytes();
+    }
+    Class<?> copy =
+        new ClassLoader(GeneratedSale.class.getClassLoader()) {
+          final Class<?> defined = defineClass(null, code, 0, code.length);
+        }.defined;
+    Serde<?> sales = new FakeRegistry(GeneratedSale.TEXT).values(copy);
+
+    // when
+    Object read = received(new byte[] {0, 0, 0, 0, 1, 14, 0}).value(sales);
+
+    // then
+    assertThat(read).isExactlyInstanceOf(copy);
+    assertThat(((GenericRecord) read).get("placed")).isEqualTo(Instant.ofEpochSecond(0, 7_000));
   }
 }

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.testing.LogLines;
+import io.millrace.model.StreamException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TypedRecordsTest {
@@ -251,5 +253,30 @@ class TypedRecordsTest {
 
     // then
     assertThat(received(ProducerRecord.of("t", "k", placed, avro)).value(avro)).isEqualTo(placed);
+  }
+
+  static Stream<Exception> faultsOfThePrograms() {
+    return Stream.of(
+        new ClassCastException(),
+        new ClassNotFoundException(),
+        new IllegalStateException(new NoClassDefFoundError()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("faultsOfThePrograms")
+  void shouldNotBlameTheRecordForTheClassesOfTheProgram(Exception fault) {
+    // given
+    Serde<String> broken =
+        Serde.of(
+            text -> new byte[0],
+            bytes -> {
+              throw new IOException(fault);
+            });
+    ConsumerRecord record = received(ProducerRecord.ofText("t", null, "valid"));
+
+    // when // then
+    assertThatThrownBy(() -> record.value(broken))
+        .isInstanceOfSatisfying(
+            StreamException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIG));
   }
 }
