@@ -138,7 +138,11 @@ final class AdminRequests {
   private Promise<Void> awaitConnection(long timeoutMs) {
     Promise<Void> connected = loop.callbacks().promise();
     long leftMs = Math.max(0, requestTimeoutMs - timeoutMs);
-    loop.schedule(timeoutMs, () -> giveUpIfAllFailed(connected, leftMs));
+    if (!greeted.future().isComplete()) {
+      // A timer would keep a closed client until it is due.
+      EventLoop.Timer limit = loop.schedule(timeoutMs, () -> giveUpIfAllFailed(connected, leftMs));
+      greeted.future().onComplete(ended -> limit.cancel());
+    }
     greeted.future().onComplete(nothing -> connected.tryComplete(), connected::tryFail);
     return connected;
   }

@@ -34,6 +34,7 @@ public final class GroupWorker implements AutoCloseable {
   private final Thread shutdownHook = new Thread(this::close, "millrace-group-shutdown");
   private final EventLoop loop;
   private final GroupRunner runner;
+  private final Promise<Void> loopClosed = Promise.promise();
   private boolean hasEnded; // Guarded by this.
 
   /** The work for one record. It may block, and throws to be called again. */
@@ -166,7 +167,7 @@ public final class GroupWorker implements AutoCloseable {
     stop();
     if (!handlerThreads.contains(Thread.currentThread())) {
       // An error that has ended the worker is logged, and thrown by await.
-      BlockingCalls.awaitAndClose(runner.ended().otherwiseEmpty(), null);
+      BlockingCalls.awaitAndClose(loopClosed.future(), null);
     }
   }
 
@@ -179,7 +180,7 @@ public final class GroupWorker implements AutoCloseable {
   private synchronized void onEnded(Vertx vertx, ExecutorService threads) {
     hasEnded = true;
     threads.shutdownNow();
-    vertx.close();
+    BlockingCalls.close(vertx).onComplete(loopClosed);
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {

@@ -23,6 +23,7 @@ public final class JobWorker implements AutoCloseable {
   private final Set<Thread> handlerThreads = ConcurrentHashMap.newKeySet();
   private final JobRunner runner;
   private final EventLoop loop;
+  private final Promise<Void> loopClosed = Promise.promise();
   private boolean hasEnded; // Guarded by this.
 
   private JobWorker(Vertx vertx, SettingValues settings, int concurrency, JobHandler handler) {
@@ -127,7 +128,7 @@ public final class JobWorker implements AutoCloseable {
     stop();
     if (!handlerThreads.contains(Thread.currentThread()) && !loop.isCurrent()) {
       // An error that has ended the worker is logged, and thrown by await.
-      BlockingCalls.awaitAndClose(runner.ended().otherwiseEmpty(), null);
+      BlockingCalls.awaitAndClose(loopClosed.future(), null);
     }
   }
 
@@ -140,6 +141,6 @@ public final class JobWorker implements AutoCloseable {
   private synchronized void onEnded(Vertx vertx, ExecutorService threads) {
     hasEnded = true;
     threads.shutdown();
-    vertx.close();
+    BlockingCalls.close(vertx).onComplete(loopClosed);
   }
 }

@@ -200,4 +200,24 @@ final class AdminConnectedTest {
     assertThat(connected.cause()).isNull();
     assertThat(attempts).hasValue(2);
   }
+
+  @Test
+  void shouldLeaveNoTimerBehindThatHoldsAClosedClient() {
+    // given
+    SimulatedLoop time = new SimulatedLoop();
+    Admin admin =
+        new Admin(
+            ClientSettings.of(Map.of()),
+            time,
+            new ScriptedBroker(time, message -> List.of()),
+            new Random(1));
+    time.runUntil(admin.queues().list()::isComplete, 1_000);
+    time.runUntil(admin.queues().list()::isComplete, 1_000);
+
+    // when
+    time.runUntil(admin.close()::isComplete, 1_000);
+
+    // then
+    assertThat(time.tasksAfter(10_000)).isZero();
+  }
 }

@@ -4,8 +4,10 @@ import io.millrace.endpoint.TestTls;
 import io.millrace.protocol.stream.message.Produce;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
@@ -19,6 +21,7 @@ import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.parsetools.RecordParser;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.apache.avro.specific.SpecificRecord;
 
 /** The model broker behind real sockets: TCP and WebSocket, on ports that the system chooses. */
@@ -26,6 +29,7 @@ final class SocketBroker {
   private static final BrokerAddress ANYWHERE = new BrokerAddress("model", 1);
 
   private final ModelBroker model;
+  private final Context context;
   private final NetServer tcp;
   private final HttpServer http;
   private final List<Runnable> closers = new ArrayList<>();
@@ -36,6 +40,7 @@ final class SocketBroker {
    */
   SocketBroker(Vertx vertx, ModelBroker model, boolean tls) {
     this.model = model;
+    this.context = vertx.getOrCreateContext();
     NetServerOptions tcpOptions = new NetServerOptions();
     HttpServerOptions httpOptions =
         new HttpServerOptions().setWebSocketSubProtocols(List.of("millrace.avro.v1"));
@@ -49,6 +54,19 @@ final class SocketBroker {
     }
     this.tcp = vertx.createNetServer(tcpOptions).connectHandler(this::onSocket);
     this.http = vertx.createHttpServer(httpOptions).webSocketHandler(this::onWebSocket);
+  }
+
+  /** Starts a broker without encryption that has a topic of one partition. */
+  static SocketBroker withTopic(Vertx vertx, String topic) {
+    Promise<SocketBroker> started = Promise.promise();
+    vertx.runOnContext(
+        nothing -> {
+          ModelBroker model = new ModelBroker(VertxEventLoop.of(vertx), new Random(1));
+          model.createTopic(topic, 1);
+          SocketBroker broker = new SocketBroker(vertx, model, false);
+          broker.start().map(broker).onComplete(started);
+        });
+    return started.future().await();
   }
 
   Future<Void> start() {
@@ -66,6 +84,17 @@ final class SocketBroker {
   /** Goes dead on all connections without closing them; new ones are served. */
   void silenceAll() {
     bridges.forEach(bridge -> bridge.silent = true);
+  }
+
+  /** Refuses new connections, or accepts them again. */
+  Future<Void> down(boolean isDown) {
+    return Future.future(
+        done ->
+            context.runOnContext(
+                nothing -> {
+                  model.down(isDown);
+                  done.complete();
+                }));
   }
 
   /** Breaks all connections. */
