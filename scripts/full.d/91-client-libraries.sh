@@ -35,6 +35,20 @@ in_java() {
   grep -q '^ATL boarding$' "$work/said"
 }
 
+# The same program with the shaded artifact, as a module, started by the guide's command.
+in_java_module() {
+  local command
+  command=$(grep '^java --module-path' docs/build/java-client.md)
+  mkdir -p "$work/module/src/main/java/hello"
+  first_block xml >"$work/module/pom.xml"
+  { echo 'package hello;' && first_block java; } >"$work/module/src/main/java/hello/Hello.java"
+  echo 'module hello { requires io.millrace.client; }' >"$work/module/src/main/java/module-info.java"
+  maven -f "$work/module/pom.xml" dependency:copy-dependencies -DincludeScope=runtime
+  javac --module-path "$work/module/target/dependency" -d "$work/module/target/classes" "$work"/module/src/main/java/{module-info,hello/Hello}.java
+  (cd "$work/module" && bash -c "${command/127.0.0.1:7070/$tcp}") | tee "$work/said"
+  grep -q '^ATL boarding$' "$work/said"
+}
+
 # The manual's program, with the package in place of the broker's address for it.
 in_javascript() {
   npm pack --silent --pack-destination "$work" ./src/main/resources/io/millrace/javascript
@@ -50,6 +64,7 @@ in_javascript() {
 compat_start
 scripts/millrace topic create flights notices -b "$tcp"
 check 'a Java program with the dependency writes and reads a record' in_java
+check 'a Java module writes and reads a record' in_java_module
 if node --experimental-websocket -e WebSocket 2>/dev/null; then
   check 'a TypeScript program with the package writes and reads a record' in_javascript
 else
