@@ -119,7 +119,7 @@ final class HandlerTarget implements RecordTarget {
       writes.fail(chunk.topic(), chunk.partition(), offset);
     } else if (sinceCall == SinceCall.UNCHANGED) {
       if (record == null) {
-        delivery.queue().putBack(chunk);
+        delivery.queue().putBack(chunk.aroundDamage()); // No attempt could pass a damaged batch.
       } else {
         record.rewind();
         delivery.queue().cursor(chunk).putBack(List.of(record));

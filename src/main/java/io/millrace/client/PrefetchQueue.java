@@ -101,10 +101,14 @@ final class PrefetchQueue {
     release(events.remove());
   }
 
-  /** Undoes the removal of a chunk. */
-  void putBack(RecordChunk chunk) {
-    events.addFirst(chunk);
-    credit.onBack(new Grant(chunk.creditRecords(), chunk.sizeBytes()));
+  /** Puts events that were removed back before all others. */
+  void putBack(List<ConsumerEvent> removed) {
+    for (int at = removed.size() - 1; at >= 0; at--) {
+      events.addFirst(removed.get(at));
+      if (removed.get(at) instanceof RecordChunk chunk) {
+        credit.onBack(new Grant(chunk.creditRecords(), chunk.sizeBytes()));
+      }
+    }
   }
 
   private void release(ConsumerEvent event) {

@@ -4,11 +4,13 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.protocol.stream.message.Position;
+import io.millrace.record.BatchFault;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
@@ -151,6 +153,32 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
     return records();
   }
 
+  /**
+   * This chunk; or, if a batch is damaged, the records before it, a gap in its place, and the rest.
+   */
+  List<ConsumerEvent> aroundDamage() {
+    Records all = records();
+    try {
+      all.forEachRemaining(record -> {});
+    } catch (StreamException e) {
+      long to = all.skipBatch();
+      if (BatchFault.of(e) == BatchFault.DAMAGED) {
+        long from = Math.max(firstOffset, BatchHeader.baseOffset(batches, all.batchAt));
+        return List.of(
+            part(0, all.batchAt, firstOffset, from, 0),
+            new ConsumerGap(topic, partition, from, to, "damaged"),
+            part(all.nextBatchAt, batches.limit(), to, nextOffset, creditRecords));
+      }
+    }
+    return List.of(this);
+  }
+
+  private RecordChunk part(int at, int end, long from, long to, long credit) {
+    ByteBuffer bytes = batches.slice(at, end - at);
+    return new RecordChunk(
+        topic, topicId, partition, from, to, leaderEpoch, bytes, credit, decompressionMaxBytes);
+  }
+
   Records records() {
     return new Records();
   }
@@ -162,6 +190,7 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
 
   /** An iterator over the records that can skip a batch. */
   final class Records implements Iterator<ConsumerRecord> {
+    private int batchAt;
     private int nextBatchAt;
     private long batchNextOffset;
     private long batchCrc;
@@ -209,6 +238,7 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
         nextBatchAt += BatchHeader.sizeBytes(batches, at);
         if (!BatchHeader.isControl(batches, at)
             && BatchHeader.nextOffset(batches, at) > firstOffset) {
+          batchAt = at;
           batchNextOffset = BatchHeader.nextOffset(batches, at);
           batchCrc = BatchHeader.crc(batches, at);
           reader = RecordReader.of(batches, at, decompressionMaxBytes);

@@ -343,9 +343,8 @@ class ConsumerTest {
     assertThat(broker.connections()).isEqualTo(2);
   }
 
-  @Test
-  void shouldLeaveOutABatchThatNobodyCanRead() {
-    // given: its checksum is right, so it is as its producer made it
+  /** The batches of a, b and c. That of b is unreadable, but has the checksum of its producer. */
+  static ByteBuffer batchesWithDamage() {
     ByteBuffer unreadable = batch("b");
     unreadable.put(BatchHeader.SIZE_BYTES, (byte) 1); // The length of a record is -1.
     CRC32C crc = new CRC32C();
@@ -357,7 +356,13 @@ class ConsumerTest {
       BatchHeader.setBaseOffset(batch, 0, offset++);
       batches.put(batch.duplicate());
     }
-    batches.flip();
+    return batches.flip();
+  }
+
+  @Test
+  void shouldLeaveOutABatchThatNobodyCanRead() {
+    // given
+    ByteBuffer batches = batchesWithDamage();
     Consumer consumer = consumer();
     consumer.handler(record -> events.add(record.valueText()));
     settled(consumer.subscribe(Subscription.topics(TOPIC)));

@@ -49,6 +49,7 @@ class UnconfirmedRecordsTest {
   private final Vertx vertx = Vertx.vertx();
   private final Map<Integer, Long> committed = new ConcurrentHashMap<>();
   private final List<String> handled = new CopyOnWriteArrayList<>();
+  private volatile Records ofFirst = records(0, 0, "a", "b", "c");
   private final AtomicInteger failures = new AtomicInteger();
 
   @AfterEach
@@ -61,7 +62,7 @@ class UnconfirmedRecordsTest {
       return List.of(
           new Subscribed(1, List.of()),
           new Assigned(1, "m", 1, List.of(at(0, 0), at(1, 0))),
-          records(0, 0, "a", "b", "c"),
+          ofFirst,
           records(1, 0, "x"));
     } else if (message instanceof Seek seek) {
       List<Position> moved =
@@ -174,6 +175,30 @@ class UnconfirmedRecordsTest {
 
     // then
     assertThat(committed).containsEntry(0, 1L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldPassADamagedBatchInAChunkWithAGap(boolean onWorker) {
+    // given
+    ByteBuffer batches = ConsumerTest.batchesWithDamage();
+    long bytes = batches.remaining();
+    ofFirst = new Records(1, "t", TOPIC_ID, 0, 0L, 3L, 0, 3L, bytes, false, batches);
+    Consumer consumer =
+        member(onWorker, "1")
+            .gapHandler(gap -> handled.add(gap.fromOffset() + " to " + gap.toOffset()))
+            .chunkHandler(chunk -> chunk.forEach(record -> handled.add(record.valueText())));
+
+    // when
+    consumer.subscribe(TOPIC);
+    Await.until("the last records", () -> handled.containsAll(List.of("c", "x")));
+    consumer.close().await();
+
+    // then
+    assertThat(handled)
+        .filteredOn(each -> !each.equals("x"))
+        .containsExactly("a", "a", "1 to 2", "c");
+    assertThat(committed).containsEntry(0, 3L);
   }
 
   @ParameterizedTest
