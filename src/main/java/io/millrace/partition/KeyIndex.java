@@ -172,7 +172,7 @@ public final class KeyIndex {
     }
     store.maintain();
     onProgress();
-    return hasFailed || !store.isLoaded() || !store.hasRoom();
+    return hasFailed || !store.isLoaded() || !store.hasRoom() || hasLookups();
   }
 
   /**
@@ -187,10 +187,10 @@ public final class KeyIndex {
     } else if (!store.isLoaded() && canReadLog()) {
       store.load(Set.copyOf(corruptFiles));
       return Optional.empty();
-    } else if (hasFailed || store.endOffset() >= stableOffset || !canReadLog() || store.isFull()) {
+    } else if (hasFailed || !canReadLog() || store.isFull()) {
       refuseWaiting("the log cannot be read at the moment");
       return Optional.empty();
-    } else if (!store.hasRoom()) {
+    } else if (store.endOffset() >= stableOffset || !store.hasRoom()) {
       answerWaiting();
       return Optional.empty();
     }
@@ -324,6 +324,42 @@ public final class KeyIndex {
         deadlineNanos,
         stableOffset -> arePendingDecided(keys, stableOffset),
         stableOffset -> lookUp(keys, stableOffset, whenFound, whenRefused),
+        whenRefused);
+  }
+
+  /**
+   * As {@link #find}, but the answer is not older than any committed record of the key. If such a
+   * record may be behind an open transaction, and is not the key's last one, this waits.
+   */
+  public void findCommitted(IndexKey key, long deadlineNanos, Consumer<KeyResult> whenFound) {
+    long stableOffset = partition.lastStableOffset();
+    long committedOffset = partition.highWatermark();
+    pending.continueAt(log.endOffset());
+    if (stableOffset >= committedOffset || !pending.mayHaveDecided(key, stableOffset)) {
+      find(List.of(key), deadlineNanos, whenFound);
+      return;
+    }
+    Consumer<Refused> whenRefused =
+        refused -> whenFound.accept(KeyResult.failed(refused.error(), refused.reason()));
+    PendingKeys.Latest latest = pending.latest(key, stableOffset);
+    boolean isKnown =
+        latest != null && !latest.isTransactional() && latest.offset() < committedOffset;
+    long endOffset =
+        latest == null ? committedOffset : Math.min(committedOffset, latest.offset() + 1);
+    // The caller asks again, and so learns the cause before its own deadline.
+    long untilNanos = time.monotonicNanos() + RETRY_NANOS;
+    Runnable answer =
+        () -> lookUp(List.of(key), isKnown ? endOffset : stableOffset, whenFound, whenRefused);
+    whenStable(
+        deadlineNanos,
+        stable -> true,
+        stable -> {
+          if (isKnown) {
+            answer.run();
+          } else {
+            waiting.add(new KeyLookups.Lookup(endOffset, untilNanos, answer, whenRefused));
+          }
+        },
         whenRefused);
   }
 
@@ -496,7 +532,11 @@ public final class KeyIndex {
     waiting.answer(
         store.endOffset(),
         time.monotonicNanos(),
-        () -> behind("it has read the log up to offset " + store.endOffset()));
+        () ->
+            behind(
+                store.endOffset() >= partition.lastStableOffset()
+                    ? "it waits for the transaction that is open since offset " + store.endOffset()
+                    : "it has read the log up to offset " + store.endOffset()));
   }
 
   private void refuseWaiting(String cause) {
@@ -541,10 +581,14 @@ public final class KeyIndex {
   void onAppended(ByteBuffer batch, long baseOffset, long nextOffset) {
     int at = batch.position();
     if (BatchHeader.isControl(batch, at)) {
-      pending.skip(baseOffset, nextOffset);
+      pending.addMarker(BatchHeader.producerId(batch, at), baseOffset, nextOffset);
     } else {
       KeyBlock keys = KeyBlock.of(node, partition.name(), batch, baseOffset);
-      pending.add(keys, BatchHeader.isTransactional(batch, at), baseOffset, nextOffset);
+      long producerId =
+          BatchHeader.isTransactional(batch, at)
+              ? BatchHeader.producerId(batch, at)
+              : PendingKeys.NO_TRANSACTION;
+      pending.add(keys, producerId, partition.lastStableOffset(), baseOffset, nextOffset);
     }
   }
 

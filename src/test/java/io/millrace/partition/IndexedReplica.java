@@ -148,6 +148,13 @@ final class IndexedReplica {
     return results;
   }
 
+  /** Begins the lookup of a key's record; the list gets its result. */
+  List<KeyResult> findCommitted(String key) {
+    List<KeyResult> results = new ArrayList<>();
+    index.findCommitted(node.keyOf(TestBatches.bytes(key)), deadlineNanos(), results::add);
+    return results;
+  }
+
   private long deadlineNanos() {
     return time.monotonicNanos() + 1_000_000_000;
   }

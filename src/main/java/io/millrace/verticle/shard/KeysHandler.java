@@ -58,16 +58,15 @@ final class KeysHandler {
     PendingResults results = new PendingResults(request);
     for (int i = 0; i < request.partitions().size(); i++) {
       int position = i;
-      find(
-          request.partitions().get(i),
-          keys,
-          request.deadlineNanos(),
-          result -> results.set(position, result));
+      find(request.partitions().get(i), keys, request, result -> results.set(position, result));
     }
   }
 
   private void find(
-      PartitionId id, List<IndexKey> keys, long deadlineNanos, Consumer<KeyResult> whenDone) {
+      PartitionId id,
+      List<IndexKey> keys,
+      ShardRequest.FindKeys request,
+      Consumer<KeyResult> whenDone) {
     Partition partition = partitions.get(id).map(HostedPartition::partition).orElse(null);
     if (partition == null) {
       whenDone.accept(missing(id));
@@ -80,12 +79,15 @@ final class KeysHandler {
       return;
     }
     boolean tellsDeletions = partitions.latestImage().supports(Feature.DELETED_KEYS);
-    index.find(
-        keys,
-        deadlineNanos,
+    Consumer<KeyResult> whenFound =
         found ->
             whenDone.accept(
-                withMisplacedKeys(id, index, tellsDeletions ? found : withoutDeletions(found))));
+                withMisplacedKeys(id, index, tellsDeletions ? found : withoutDeletions(found)));
+    if (request.withRecord() && keys.size() == 1) {
+      index.findCommitted(keys.get(0), request.deadlineNanos(), whenFound);
+    } else {
+      index.find(keys, request.deadlineNanos(), whenFound);
+    }
     if (index.hasLookups()) {
       indexes.readForLookups(partition);
     }
