@@ -2532,7 +2532,7 @@ components:
       properties: {name: {type: string}}
     NewRecord:
       type: object
-      description: A record to write, with at most one form of its key and of its value that is not null. Without a value, or with null, it deletes its key.
+      description: A record to write, with at most one form of its key and of its value that is not null. With a key, it needs a value. A null value deletes the key.
       properties:
         key: {type: [string, 'null'], description: The key as text.}
         keyBase64: {type: string, description: The key as bytes.}

@@ -322,7 +322,7 @@ final class ErasureIT {
     // given
     http.post("/v1/topics/typed", JsonObject.of("partitions", 1));
     JsonObject header = JsonObject.of("name", "millrace.erase", "value", "key");
-    JsonObject imitation = JsonObject.of("key", "bob", "headers", List.of(header));
+    JsonObject imitation = JsonObject.of("key", "bob", "value", null, "headers", List.of(header));
     http.post("/v1/topics/typed/records", imitation);
     broker.done("topic", "alter", "typed", "--config", "erasure.enable=true");
 

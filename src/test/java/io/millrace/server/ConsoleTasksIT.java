@@ -179,7 +179,7 @@ class ConsoleTasksIT {
         """
         [{"keyBase64":"AP4=","valueBase64":"CJYB//4=","headers":[{"name":"b","valueBase64":"/w=="},
            {"name":"a","value":"1"},{"name":"c:d","value":" e\\n"},{"name":"none","value":null}]},
-         {"key":"","value":"{ \\"a\\" : 1.0 }"},{"key":"two\\nlines","value":"one\\r\\ntwo"},{"key":"gone"}]\
+         {"key":"","value":"{ \\"a\\" : 1.0 }"},{"key":"two\\nlines","value":"one\\r\\ntwo"},{"key":"gone","value":null}]\
         """);
 
     // when

@@ -207,7 +207,8 @@ final class RefusedRecordsIT {
     Http page = sender.as("Bearer " + broker.post("/v1/tickets", json(scope)).getString("ticket"));
     String forbidden = "[{'key':'a/$','headers':[{'name':'user','value':'$'}]}]";
     assertThat(write(page, "scoped", "acks=0", forbidden)).contains("error");
-    assertThat(write(page, "scoped", "acks=0", "[{'key':'b$'}]")).contains("writeKeyPrefixes");
+    assertThat(write(page, "scoped", "acks=0", "[{'key':'b$','value':'1'}]"))
+        .contains("writeKeyPrefixes");
 
     sender.post(
         "/v1/topics/checked",

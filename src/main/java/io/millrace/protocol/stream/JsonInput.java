@@ -3,6 +3,7 @@ package io.millrace.protocol.stream;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.protocol.stream.JsonFields.Member;
+import io.millrace.protocol.stream.message.PlainRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -89,6 +90,13 @@ final class JsonInput {
       } else {
         record.put(at, readMember(parser, member, path + "." + name));
       }
+    }
+    // JSON.stringify leaves out an undefined value, which must not delete the key.
+    if (record instanceof PlainRecord plain
+        && plain.getKey() != null
+        && !seen.get(schema.getField("value").pos())) {
+      throw MessageFormatError.request(
+          path + " has a key and no value; to delete the key, send \"value\":null");
     }
     for (Field field : schema.getFields()) {
       if (!seen.get(field.pos())) {

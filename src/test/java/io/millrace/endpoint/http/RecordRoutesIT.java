@@ -74,7 +74,8 @@ class RecordRoutesIT {
   void shouldReadFromTheEarliestRecordWhileRetentionDeletes(String query) {
     // given
     for (String key : List.of("a", "b", "c")) {
-      server.send("POST", RECORDS, "{\"partition\":0,\"key\":\"%s\"}".formatted(key));
+      server.send(
+          "POST", RECORDS, "{\"partition\":0,\"key\":\"%s\",\"value\":null}".formatted(key));
     }
     server.partitions.deleteAfterLookups(2);
 
@@ -87,6 +88,19 @@ class RecordRoutesIT {
         .extracting(record -> ((JsonObject) record).getString("key"))
         .containsExactly("c");
     assertThat(server.get(RECORDS + "?offset=1").statusCode()).isEqualTo(416);
+  }
+
+  @Test
+  void shouldDeleteAKeyOnlyByANullValue() {
+    // when
+    HttpResponse<String> undefined = server.send("POST", RECORDS, "{\"key\":\"a\"}");
+    HttpResponse<String> deleting = server.send("POST", RECORDS, "{\"key\":\"a\",\"value\":null}");
+
+    // then
+    assertThat(undefined.statusCode()).isEqualTo(400);
+    assertThat(undefined.body()).contains("has a key and no value");
+    assertThat(deleting.statusCode()).isEqualTo(200);
+    assertThat(server.send("POST", RECORDS, "{\"headers\":[]}").statusCode()).isEqualTo(200);
   }
 
   @Test
