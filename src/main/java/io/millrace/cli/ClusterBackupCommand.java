@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     description = {
       "Write a backup to the object store, and wait until it completes.",
       "The backup contains all acknowledged records of tiered topics, committed offsets and the"
-          + " progress of queues."
+          + " progress of queues. The command fails if a topic is not tiered."
     },
     sortOptions = false)
 final class ClusterBackupCommand extends Subcommand implements Callable<Integer> {
@@ -38,6 +38,11 @@ final class ClusterBackupCommand extends Subcommand implements Callable<Integer>
       defaultValue = "600",
       description = "Fail after this time (default: ${DEFAULT-VALUE}).")
   private int seconds;
+
+  @Option(
+      names = "--partial",
+      description = "Succeed although the backup lacks the topics that are not tiered.")
+  private boolean isPartial;
 
   @Override
   public Integer call() throws InterruptedException {
@@ -58,17 +63,22 @@ final class ClusterBackupCommand extends Subcommand implements Callable<Integer>
                   "uncoveredCount",
                   done.uncoveredCount())
               .encode());
-      return ExitCode.OK;
+    } else {
+      print("backed up at " + time(done.backupMs()));
     }
-    print("backed up at " + time(done.backupMs()));
     List<String> names = new ArrayList<>(done.uncovered());
     if (names.size() < done.uncoveredCount()) {
       names.add((done.uncoveredCount() - names.size()) + " that you may not describe");
     }
-    if (!names.isEmpty()) {
-      print(
-          "warning: topics that are not uploaded, and whose records the backup lacks: "
-              + String.join(", ", names));
+    String lacking =
+        "the backup lacks the records of these topics, which are not tiered: "
+            + String.join(", ", names);
+    if (!names.isEmpty() && !isPartial) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          lacking + "; give them remote.storage.enable=true, or add --partial");
+    } else if (!names.isEmpty() && !output.isJson()) {
+      print("warning: " + lacking);
     }
     return ExitCode.OK;
   }

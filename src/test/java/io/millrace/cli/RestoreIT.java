@@ -343,7 +343,10 @@ class RestoreIT {
                         System.currentTimeMillis() - round * 50_000L)));
         source.done("topic", "split", "grown", "--from", "1");
       }
-      assertThat(source.talk("cluster", "backup").exitCode()).isZero();
+      source.done("cluster", "backup");
+      source.done("topic", "create", "clicks", "--config", "remote.storage.enable=false");
+      assertThat(source.talk("cluster", "backup").exitCode()).isEqualTo(1);
+      assertThat(source.done("cluster", "backup", "--partial")).contains("not tiered: clicks");
     }
     try (CommandBroker copy = broker(folder.resolve("copy"), folder.resolve("bucket"))) {
       // when
