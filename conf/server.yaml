@@ -787,8 +787,8 @@
 # How long an empty Streams group waits for more clients before it assigns tasks. [int, ms, 0 to 2147483647]
 #group.streams.initial.rebalance.delay.ms: 3000
 
-# Maximum number of groups with group-level settings. [int, 0 to 100000; live]
-#group.settings.max.groups: 1000
+# Maximum number of groups with group-level settings. Most queues have some. [int, 0 to 100000; live]
+#group.settings.max.groups: 20000
 
 # Maximum length of the metadata committed with an offset, in characters as Kafka counts them. [int, bytes, 0 to 2147483647]
 #offset.metadata.max.bytes: 4096
@@ -819,10 +819,10 @@
 # Whether workers may renew their locks. [boolean, true or false]
 #group.share.renew.acknowledge.enable: true
 
-# Where a queue starts in a topic that it has not consumed before. Unless this is set, it reads all of a topic that is newer than itself. [string, latest, earliest, or a duration such as by_duration:PT1H]
+# Where a queue starts in a topic. Unless this is set, queues that Millrace's own clients and commands create store earliest. [string, latest, earliest, or a duration such as by_duration:PT1H]
 #group.share.auto.offset.reset: "latest"
 
-# Whether workers get the records of open and aborted transactions. [choice, one of read_uncommitted, read_committed]
+# Whether workers get the records of open and aborted transactions. Unless this is set, Millrace's own queues store read_committed. [choice, one of read_uncommitted, read_committed]
 #group.share.isolation.level: read_uncommitted
 
 # With key, the records of a key go to one worker at a time, in the order of their partition. [choice, one of none, key]
@@ -837,7 +837,7 @@
 # Upper limit of the exponential backoff that starts at share.retry.backoff.ms. [long, ms, 0 to 31536000000]
 #group.share.retry.backoff.max.ms: 3600000
 
-# Whether a record with the header deliver-at waits until that time. [boolean, true or false]
+# Whether a record with the header deliver-at waits until that time. Unless this is set, Millrace's own queues store true. [boolean, true or false]
 #group.share.schedule.enable: false
 
 # Maximum number of members of a share group. [int, 1 to 100000]

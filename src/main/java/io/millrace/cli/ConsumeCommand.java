@@ -132,9 +132,8 @@ final class ConsumeCommand extends Subcommand implements Callable<Integer> {
       paramLabel = "GROUP",
       description =
           "Join this queue (share group) as a worker, and accept each record after printing it."
-              + " A new queue starts at the earliest record, or follows its"
-              + " share.auto.offset.reset with --from latest. Records of aborted transactions are"
-              + " included unless its share.isolation.level is read_committed.")
+              + " A new queue starts at the earliest record. With --from latest, it starts at the"
+              + " end, or follows its share.auto.offset.reset.")
   private @Nullable String queue;
 
   @Option(

@@ -127,8 +127,7 @@ final class QueueCommand extends CommandGroup {
               names = "--topic",
               paramLabel = "TOPIC",
               description =
-                  "Start the queue on this topic now, so that it receives jobs produced before"
-                      + " its first worker starts; may be repeated.")
+                  "Start the queue on this topic now, so that its backlog is shown before its first worker starts; may be repeated.")
           @Nullable List<String> topics,
       @Parameters(index = "0", paramLabel = "QUEUE", description = "The queue's name.")
           String group,

@@ -29,10 +29,9 @@ public final class QueueWorkerSettings {
       Setting.integer("job.backoff.max.ms", 3_600_000, 0, Integer.MAX_VALUE)
           .doc("Longest delay of a job whose handler has thrown.");
   public static final Setting<OffsetReset> AUTO_OFFSET_RESET =
-      Setting.choice("auto.offset.reset", OffsetReset.LATEST)
+      Setting.choice("auto.offset.reset", OffsetReset.EARLIEST)
           .doc(
-              "With earliest, a new queue starts at the first record; otherwise the group's"
-                  + " share.auto.offset.reset applies.");
+              "Where a new queue starts. The queue's share.auto.offset.reset wins, unless you set this to earliest.");
   public static final Setting<Integer> FETCH_MAX_BYTES = ConsumerSettings.FETCH_MAX_BYTES;
   public static final Setting<Integer> MAX_POLL_RECORDS = ConsumerSettings.MAX_POLL_RECORDS;
   public static final Setting<Integer> DECOMPRESSION_MAX_BYTES =

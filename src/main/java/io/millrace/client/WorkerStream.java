@@ -17,6 +17,7 @@ import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,7 +162,20 @@ final class WorkerStream implements Connection.Listener {
 
   @Override
   public List<String> features() {
-    return keepsLocks ? List.of(Features.KEEP_LOCKS) : List.of();
+    List<String> features = new ArrayList<>();
+    if (keepsLocks) {
+      features.add(Features.KEEP_LOCKS);
+    }
+    if (settings.isGiven(QueueWorkerSettings.AUTO_OFFSET_RESET) && !isFromEarliest()) {
+      features.add(Features.QUEUES_FROM_LATEST);
+    }
+    return features;
+  }
+
+  private boolean isFromEarliest() {
+    return settings.isGiven(QueueWorkerSettings.AUTO_OFFSET_RESET)
+        && settings.get(QueueWorkerSettings.AUTO_OFFSET_RESET)
+            == ConsumerSettings.OffsetReset.EARLIEST;
   }
 
   /**
@@ -227,8 +241,7 @@ final class WorkerStream implements Connection.Listener {
             streamId,
             settings.get(QueueWorkerSettings.GROUP_ID),
             topics,
-            settings.get(QueueWorkerSettings.AUTO_OFFSET_RESET)
-                == ConsumerSettings.OffsetReset.EARLIEST,
+            isFromEarliest(),
             (long) creditRecords,
             told.creditBytes(settings.get(QueueWorkerSettings.FETCH_MAX_BYTES)));
     connection.send(receipts.open(subscribe, welcome.getFeatures()));

@@ -73,7 +73,7 @@ record DeadLetterBatch(@Nullable ByteBuffer bytes, List<Long> offsets, long last
           while (record.advance()) {
             Map.Entry<Long, Run> run = byFirstOffset.floorEntry(record.offset());
             if (run != null && run.getValue().lastOffset() >= record.offset()) {
-              List<RecordHeader> origin = origin(record.offset(), run.getValue(), form);
+              List<RecordHeader> origin = origin(record, run.getValue(), form);
               if (BatchHeader.isTransactional(bytes, 0) && (batch.isHidden() || !form.isStable())) {
                 origin.add(
                     RecordHeader.ofText(
@@ -162,25 +162,27 @@ record DeadLetterBatch(@Nullable ByteBuffer bytes, List<Long> offsets, long last
     return fits;
   }
 
-  private static List<RecordHeader> origin(long offset, Run run, Form form) {
-
+  private static List<RecordHeader> origin(RecordReader record, Run run, Form form) {
     return new ArrayList<>(
         List.of(
             RecordHeader.ofText(QueueHeaders.TOPIC, form.origin().topic().value()),
             RecordHeader.ofText(
                 QueueHeaders.PARTITION, Integer.toString(form.origin().partition())),
-            RecordHeader.ofText(QueueHeaders.OFFSET, Long.toString(offset)),
+            RecordHeader.ofText(QueueHeaders.OFFSET, Long.toString(record.offset())),
             RecordHeader.ofText(QueueHeaders.GROUP, form.groupId()),
             RecordHeader.ofText(QueueHeaders.DELIVERY_COUNT, Integer.toString(run.deliveryCount())),
-            RecordHeader.ofText(QueueHeaders.MESSAGE, message(offset, run, form)),
+            RecordHeader.ofText(QueueHeaders.MESSAGE, message(record, run, form)),
             RecordHeader.ofText(QueueHeaders.TOPIC_ID, form.topicId().toString())));
   }
 
   /** The cause, with as much of the worker's text as takes a quarter of a batch. */
-  private static String message(long offset, Run run, Form form) {
-    StringBuilder text =
-        new StringBuilder(DeadLetterCause.of(run.dueMs()).orElseThrow().sentence());
-    String reason = form.reasons().getOrDefault(offset, "");
+  private static String message(RecordReader record, Run run, Form form) {
+    DeadLetterCause cause = DeadLetterCause.of(run.dueMs()).orElseThrow();
+    if (cause == DeadLetterCause.INVALID_DUE_TIME && ScannedRecord.dueMsOf(record) > 0) {
+      return DeadLetterCause.DUE_TOO_LATE;
+    }
+    StringBuilder text = new StringBuilder(cause.sentence());
+    String reason = form.reasons().getOrDefault(record.offset(), "");
     if (!reason.isEmpty()) {
       text.append(": ");
       reason.codePoints().limit(form.maxBytes() / 4 / Integer.BYTES).forEach(text::appendCodePoint);

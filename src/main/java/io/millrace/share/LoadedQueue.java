@@ -84,7 +84,7 @@ final class LoadedQueue implements StateWriter.Listener {
             context.configOf(groupId),
             context.time(),
             context.meters());
-    this.scan = new ShareScan(partition, context.time(), this::mayGrow, log::isErasedGap);
+    this.scan = new ShareScan(partition, context.time(), this::mayGrow, log);
     this.writer = new StateWriter(groupId, id, stored.stateEpoch(), partition, log, context, this);
     this.dispatcher = new Dispatcher(partition, scan, writer, log, context);
     this.mover =
@@ -293,6 +293,7 @@ final class LoadedQueue implements StateWriter.Listener {
           Losses.ahead(
               backlog.runs(),
               context.settings().ofTopic(topic),
+              log.retentionMs(),
               log.sizeBytesFrom(backlog.start()),
               nowMs));
     }

@@ -52,10 +52,11 @@ final class Losses {
   /**
    * The dangers to a queue with unfinished records that need no read of the log.
    *
+   * @param keptMs see {@link ShareLog#retentionMs}
    * @param neededBytes the size of the log from the first of them on
    */
   static Map<ShareObstacle, String> ahead(
-      Runs unfinished, SettingValues topic, long neededBytes, long nowMs) {
+      Runs unfinished, SettingValues topic, long keptMs, long neededBytes, long nowMs) {
     Map<ShareObstacle, String> found = new EnumMap<>(ShareObstacle.class);
     List<TopicSettings.CleanupPolicy> policy = topic.get(TopicSettings.CLEANUP_POLICY);
     if (policy.contains(TopicSettings.CleanupPolicy.COMPACT)) {
@@ -63,7 +64,6 @@ final class Losses {
           ShareObstacle.COMPACTION,
           "compaction removes an unfinished record once a later one has its key");
     }
-    long keptMs = TopicSettings.queueRetentionMs(topic);
     long maxBytes = topic.get(TopicSettings.RETENTION_BYTES);
     long dueMs = unfinished.latestDueMs();
     if (keptMs >= 0 && dueMs - nowMs > keptMs) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param keyHash {@link #NO_KEY} if it has no key
  * @param dueMs 0 if it has no due time, {@link #INVALID_DUE} if that cannot be read
  */
-record ScannedRecord(long offset, long keyHash, long dueMs) {
+record ScannedRecord(long offset, long timestampMs, long keyHash, long dueMs) {
   static final long NO_KEY = 0;
   static final long INVALID_DUE = DueTime.INVALID;
 
@@ -27,16 +27,32 @@ record ScannedRecord(long offset, long keyHash, long dueMs) {
     List<ScannedRecord> records = new ArrayList<>();
     try (RecordReader reader = RecordReader.of(batch, 0, decompressionBudgetBytes)) {
       while (reader.advance()) {
-        long dueMs = 0;
-        for (RecordHeader header : reader.headers()) {
-          if (header.key().equals(QueueHeaders.DELIVER_AT)) {
-            dueMs = DueTime.parseMs(header.value());
-          }
-        }
-        records.add(new ScannedRecord(reader.offset(), hash(reader.key()), dueMs));
+        records.add(
+            new ScannedRecord(
+                reader.offset(), reader.timestampMs(), hash(reader.key()), dueMsOf(reader)));
       }
     }
     return records;
+  }
+
+  /** The due time of the reader's present record. */
+  static long dueMsOf(RecordReader reader) {
+    long dueMs = 0;
+    for (RecordHeader header : reader.headers()) {
+      if (header.key().equals(QueueHeaders.DELIVER_AT)) {
+        dueMs = DueTime.parseMs(header.value());
+      }
+    }
+    return dueMs;
+  }
+
+  /**
+   * Whether retention may delete the record before it is due. A timestamp that is older than the
+   * retention says nothing, since the record is still there.
+   */
+  boolean expiresBeforeDue(long retentionMs, long nowMs) {
+    long sinceMs = nowMs - timestampMs < retentionMs ? timestampMs : nowMs;
+    return retentionMs >= 0 && dueMs - sinceMs > retentionMs;
   }
 
   /** FNV-1a, with the lowest bit set so that it is never {@link #NO_KEY}. */

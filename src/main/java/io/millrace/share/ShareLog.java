@@ -54,6 +54,9 @@ public interface ShareLog {
   /** Whether an offset without a record is taken for erased, rather than for lost. */
   boolean isErasedGap(long offset);
 
+  /** The longest time for which the log keeps a record that a queue needs; -1 for no limit. */
+  long retentionMs();
+
   /** An estimate of the size of the log from this offset on. */
   long sizeBytesFrom(long offset);
 }

@@ -419,7 +419,7 @@ final class SharePartition {
     return reasons.of(offset);
   }
 
-  private void giveUp(Run run, DeadLetterCause cause, String reason) {
+  void giveUp(Run run, DeadLetterCause cause, String reason) {
     // A request has one reason, also for the records that the program itself has answered.
     reasons.put(run, reason.equals(Acknowledgement.ABANDONED) ? "" : reason);
     giveUp(run, cause);

@@ -26,7 +26,10 @@ public interface SharePeers {
   /** Creates a share group unless it exists. */
   void openGroup(String groupId, Consumer<GroupError> whenAnswered);
 
-  /** Asks the coordinator of a queue's group how old partitions are. */
+  /**
+   * Asks the coordinator of a queue's group how old partitions are. With the answer, the shard's
+   * image has the settings that the queue was created with.
+   */
   void findOrigins(GroupRequest.FindOrigins request, Consumer<GroupReply.Origins> whenAnswered);
 
   /** Appends a batch of dead letters with acks=all. */

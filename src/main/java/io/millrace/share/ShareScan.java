@@ -6,7 +6,6 @@ import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,7 @@ final class ShareScan {
   private final DueRecords due;
   private final TimeSource time;
   private final BooleanSupplier mayGrow;
-  private final LongPredicate isErasedGap;
+  private final ShareLog log;
 
   /**
    * A range of offsets to read.
@@ -46,20 +45,15 @@ final class ShareScan {
 
   /**
    * @param mayGrow tells whether there is memory for the state of more records
-   * @param isErasedGap see {@link ShareLog#isErasedGap}
    */
-  ShareScan(
-      SharePartition partition,
-      TimeSource time,
-      BooleanSupplier mayGrow,
-      LongPredicate isErasedGap) {
+  ShareScan(SharePartition partition, TimeSource time, BooleanSupplier mayGrow, ShareLog log) {
     this.partition = partition;
     this.backlog = partition.backlog();
     this.runs = backlog.runs();
     this.due = new DueRecords(backlog, time);
     this.time = time;
     this.mayGrow = mayGrow;
-    this.isErasedGap = isErasedGap;
+    this.log = log;
   }
 
   /**
@@ -177,7 +171,7 @@ final class ShareScan {
     for (Batch batch : batches) {
       List<ScannedRecord> records = batch.records();
       scans = scans && (records != null || !needsRecords(batch)) && mayLookAt(next);
-      if (records != null) {
+      if (records != null && !areAlike(batch, records)) {
         for (ScannedRecord record : records) {
           if (record.offset() >= next) {
             scans = scans && !isWindowFull();
@@ -203,6 +197,13 @@ final class ShareScan {
       }
       next = batch.lastOffset() + 1;
     }
+  }
+
+  /** Whether all records of a batch can become available at once, as if it were not parsed. */
+  private boolean areAlike(Batch batch, List<ScannedRecord> records) {
+    return !partition.config().isByKey()
+        && !batch.isSparse()
+        && records.stream().allMatch(record -> record.dueMs() == 0);
   }
 
   /** Applies the batches of a plan that is of keys. */
@@ -231,7 +232,7 @@ final class ShareScan {
       long unfinished = runs.count();
       partition.restoreLetters(first, last, SharePartition.IN_HAND);
       skip(first, last, scans);
-      if (!isErasedGap.test(last)) {
+      if (!log.isErasedGap(last)) {
         partition.onRemoved(unread + unfinished - runs.count());
       }
     }
@@ -279,7 +280,11 @@ final class ShareScan {
     if (dueMs == ScannedRecord.INVALID_DUE && config.deadLetterTopic().isPresent()) {
       partition.giveUp(run, DeadLetterCause.INVALID_DUE_TIME);
     } else if (dueMs > 0 && dueMs > time.wallClockMs()) {
-      runs.put(new Run(offset, offset, RecordState.SCHEDULED, 0, dueMs));
+      if (record.expiresBeforeDue(log.retentionMs(), time.wallClockMs())) {
+        partition.giveUp(run, DeadLetterCause.INVALID_DUE_TIME, DeadLetterCause.DUE_TOO_LATE);
+      } else {
+        runs.put(new Run(offset, offset, RecordState.SCHEDULED, 0, dueMs));
+      }
     } else if (keys == null
         || record.keyHash() == ScannedRecord.NO_KEY
         || keys.takeOrWait(offset, record.keyHash(), backlog::withhold)) {

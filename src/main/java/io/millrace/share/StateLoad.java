@@ -126,14 +126,15 @@ final class StateLoad {
    */
   private void begin(Origin origin, boolean fromEarliest) {
     ShareConfig config = context.configOf(groupId);
-    Asked asked = fromEarliest ? Asked.PAST : config.start().isEmpty() ? Asked.END : Asked.POLICY;
+    boolean readsAll = fromEarliest || config.start().equals(Optional.of("earliest"));
+    Asked asked = readsAll ? Asked.PAST : config.start().isEmpty() ? Asked.END : Asked.POLICY;
     OffsetResult end = log.end(config.isolation());
     Optional<Duration> age = config.start().flatMap(ShareSettings::age);
     if (!succeeded(end.error(), end.reason())) {
       return;
     } else if (StartRule.decide(Position.NONE, origin, asked) == Start.OFFSET_ZERO) {
       create(0);
-    } else if (fromEarliest || config.start().equals(Optional.of("earliest"))) {
+    } else if (readsAll) {
       create(end.logStartOffset());
     } else if (age.isEmpty()) {
       create(end.offset());

@@ -166,8 +166,8 @@ class QueueCommandsIT {
     List<String> repeated = work("mail", 2, AcknowledgeType.ACCEPT);
     String forgotten = broker.done("group", "delete-offsets", "mail", "--topic", "mail");
     String empty = broker.done("queue", "describe", "mail");
-    broker.done("group", "delete", "mail");
     broker.done("queue", "unset", "mail", "share.retry.backoff.ms");
+    broker.done("group", "delete", "mail");
 
     // then
     assertThat(unstarted).contains("NotStarted", "share.retry.backoff.ms=3600000");

@@ -645,6 +645,8 @@ class QueueWorkersIT {
     broker.post(
         "/v1/topics/zstd", "{\"partitions\":1,\"settings\":{\"compression.type\":\"zstd\"}}");
     write(broker, "zstd", "a");
+    // The broker shares the broken codec, and needs it to find schedules.
+    command("queue", "create", "zstd", "share.schedule.enable=false").succeeded();
 
     // when
     BrokenCodec.during(

@@ -369,7 +369,7 @@ final class ReaderStartsIT {
       boolean continues = kind.isToken() && !visits.isEmpty();
       for (Written each : past) {
         each.isDue |=
-            switch (continues ? Start.EARLIEST : start) {
+            switch (continues || kind == Kind.QUEUE ? Start.EARLIEST : start) {
               case DEFAULT -> newerTopics.contains(topic);
               case EARLIEST -> !each.isDeleted;
               case TIMESTAMP -> false;

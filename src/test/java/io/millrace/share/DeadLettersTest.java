@@ -422,6 +422,7 @@ class DeadLettersTest {
         3,
         new JobLog.Job("key", "" + (cluster.time.wallClockMs() + TimeUnit.DAYS.toMillis(30)), 1));
     take();
+    cluster.retentionMs = TimeUnit.DAYS.toMillis(7);
     produce(50, OF_KEY);
     produce(2, OF_KEY);
     assertThat(obstacles()).containsOnlyKeys(ShareObstacle.RETENTION, ShareObstacle.COMPACTION);

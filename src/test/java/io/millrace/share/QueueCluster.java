@@ -203,6 +203,9 @@ final class QueueCluster {
     deadLettersDownUntilMs = time.wallClockMs() + forMs;
   }
 
+  /** How long the logs say that they keep records. */
+  long retentionMs = -1;
+
   /** The connection of a node to the others. */
   SharePeers peersOf(QueueNode node) {
     return new Peers(node);

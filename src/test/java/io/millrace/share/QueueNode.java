@@ -236,6 +236,11 @@ final class QueueNode {
     }
 
     @Override
+    public long retentionMs() {
+      return cluster.retentionMs;
+    }
+
+    @Override
     public TopicPartition name() {
       return new TopicPartition(QueueCluster.TOPIC, id.partition());
     }

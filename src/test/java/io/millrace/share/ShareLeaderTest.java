@@ -197,6 +197,23 @@ class ShareLeaderTest {
   }
 
   @Test
+  void shouldMakeADeadLetterOfAJobThatIsDueAfterItsRetention() {
+    // given
+    cluster.retentionMs = 10_000;
+    cluster.configure(Map.of("share.schedule.enable", "true"));
+    long nowMs = cluster.time.wallClockMs();
+    produce(1, new JobLog.Job(null, Long.toString(nowMs + 20_000), 1));
+    produce(1, new JobLog.Job(null, Long.toString(nowMs + 9_000), 1));
+    assertThat(take(10)).isEmpty();
+
+    // when
+    cluster.time.runMs(20_000);
+
+    // then
+    assertThat(offsetsOf(take(10))).containsExactly(1L);
+  }
+
+  @Test
   void shouldNotLetRecordsThatFallDueOvertakeThoseThatWereDueBefore() {
     // given
     cluster.configure(Map.of("share.schedule.enable", "true"));

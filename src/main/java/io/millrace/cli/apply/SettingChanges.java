@@ -1,6 +1,7 @@
 package io.millrace.cli.apply;
 
 import io.millrace.model.config.LogSettings;
+import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import java.util.List;
@@ -24,7 +25,10 @@ record SettingChanges(Map<String, String> before, Map<String, String> changes) {
       Set.of(
           TopicSettings.DEAD_LETTERS.name(),
           TopicSettings.QUEUE_RETENTION_MS.name(),
-          LogSettings.QUEUE_AUTO_RETENTION_MS.name());
+          LogSettings.QUEUE_AUTO_RETENTION_MS.name(),
+          OwnShareSettings.AUTO_OFFSET_RESET.name(),
+          OwnShareSettings.ISOLATION_LEVEL.name(),
+          OwnShareSettings.SCHEDULE_ENABLE.name());
 
   static SettingChanges between(
       Map<String, String> before, Map<String, String> wanted, boolean prunes) {

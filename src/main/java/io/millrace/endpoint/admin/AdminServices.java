@@ -6,6 +6,7 @@ import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.group.SubscriptionCodec;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -21,6 +22,7 @@ import java.util.function.LongSupplier;
  */
 public record AdminServices(
     NodeClients clients,
+    NodeSettings settings,
     LinkAdmin.SourceAcls sourceAcls,
     RestoreClient restores,
     SubscriptionCodec subscriptions,

@@ -239,7 +239,9 @@ public final class GroupAdmin {
 
   /** Deletes a group without members. */
   public Future<Void> delete(String group) {
-    return requests.ask(new GroupRequest.DeleteGroup(group)).mapEmpty();
+    return requests
+        .ask(new GroupRequest.DeleteGroup(group))
+        .compose(deleted -> new QueueDefaults(services).afterDeletion(group));
   }
 
   /** Deletes committed offsets of a group in topics that none of its members reads. */

@@ -56,6 +56,14 @@ public final class GroupRequests {
   /** Retries until success, an error that does not match, or the deadline. */
   public <T> Future<T> retryUntil(
       long deadlineNanos, Predicate<ErrorCode> retried, Supplier<Future<T>> attempt) {
+    return retryUntil(services, deadlineNanos, retried, attempt);
+  }
+
+  static <T> Future<T> retryUntil(
+      AdminServices services,
+      long deadlineNanos,
+      Predicate<ErrorCode> retried,
+      Supplier<Future<T>> attempt) {
     return new Retry(RETRY_MS, services.time()::monotonicNanos, services::later)
         .until(deadlineNanos, retried, attempt);
   }

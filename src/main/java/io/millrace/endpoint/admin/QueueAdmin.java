@@ -372,9 +372,9 @@ public final class QueueAdmin {
             .mapToInt(BrokerImage::supportedVersion)
             .min()
             .orElse(0));
-    return access
-        .controller()
-        .execute(new ControllerCommand.AlterGroup(group, changes))
+    return new QueueDefaults(services)
+        .withChanges(group, changes)
+        .compose(all -> access.controller().execute(new ControllerCommand.AlterGroup(group, all)))
         .map(reply -> inOrder(access.group(ALTER_CONFIGS, group).settings().with(changes)));
   }
 

@@ -21,15 +21,10 @@ public final class UnstartedQueues {
               Set<String> started =
                   groups.stream().map(group -> group.groupId()).collect(Collectors.toSet());
               return access.groups(Operation.DESCRIBE).stream()
-                  .filter(UnstartedQueues::isQueue)
+                  .filter(QueueDefaults::hasQueueSettings)
                   .map(GroupImage::groupId)
                   .filter(name -> !started.contains(name))
                   .toList();
             });
-  }
-
-  private static boolean isQueue(GroupImage group) {
-    return group.settings().given().keySet().stream()
-        .anyMatch(name -> name.startsWith("share.") || name.startsWith("errors.deadletterqueue."));
   }
 }

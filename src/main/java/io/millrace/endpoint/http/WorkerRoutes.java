@@ -92,7 +92,12 @@ final class WorkerRoutes implements HttpRoutes {
               e,
               () ->
                   QueueTake.storeAttempt(
-                      sessions, access, options.group(), options.topics(), options.fromEarliest()))
+                      sessions,
+                      access,
+                      options.group(),
+                      options.topics(),
+                      options.fromEarliest(),
+                      false))
           .onFailure(context::fail);
     }
   }

@@ -125,6 +125,7 @@ public final class SessionLoop implements AutoCloseable {
     this.admin =
         new AdminServices(
             services.clients(),
+            new NodeSettings(services.settings(), this::image),
             services.sourceAcls(),
             services.restores(),
             services.subscriptions(),

@@ -41,6 +41,7 @@ public final class SessionStreams {
   private final Map<Integer, Future<Void>> ending = new HashMap<>();
   private int first;
   private boolean keepsLocks;
+  private boolean startsQueuesAtEnd;
   private int starting;
   private long identityBytes;
   private long countedBytes;
@@ -412,6 +413,15 @@ public final class SessionStreams {
 
   public boolean keepsLocks() {
     return keepsLocks;
+  }
+
+  /** Makes the queues that this connection's workers create begin at the end of their topics. */
+  public void startQueuesAtEnd() {
+    startsQueuesAtEnd = true;
+  }
+
+  public boolean startsQueuesAtEnd() {
+    return startsQueuesAtEnd;
   }
 
   /** Tells the streams of workers that the client's program runs. */

@@ -65,9 +65,9 @@ public final class GroupSettings {
       Setting.integer("group.streams.initial.rebalance.delay.ms", 3_000, 0, Integer.MAX_VALUE)
           .doc("How long an empty Streams group waits for more clients before it assigns tasks.");
   public static final Setting<Integer> GROUP_SETTINGS_MAX_GROUPS =
-      Setting.integer("group.settings.max.groups", 1_000, 0, 100_000)
+      Setting.integer("group.settings.max.groups", 20_000, 0, 100_000)
           .live(SettingScope.CLUSTER)
-          .doc("Maximum number of groups with group-level settings.");
+          .doc("Maximum number of groups with group-level settings. Most queues have some.");
   public static final Setting<Integer> OFFSET_METADATA_MAX_BYTES =
       Setting.integer("offset.metadata.max.bytes", 4_096, 0, Integer.MAX_VALUE)
           .doc(

@@ -1,7 +1,9 @@
 package io.millrace.model.config;
 
 import io.millrace.model.TopicName;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The settings of a single queue, which are a part of {@link OwnGroupSettings}. */
 public final class OwnShareSettings {
@@ -56,11 +58,28 @@ public final class OwnShareSettings {
   /** The end of the group and of the transactional id that requeue a queue's dead letters. */
   public static final String REQUEUE_SUFFIX = ".requeue";
 
+  /**
+   * The settings with which a queue runs every job, and only those that are due and committed. The
+   * defaults of the settings themselves are Kafka's.
+   */
+  public static final Map<String, String> OF_NEW_QUEUES =
+      Map.of(
+          AUTO_OFFSET_RESET.name(), "earliest",
+          ISOLATION_LEVEL.name(), "read_committed",
+          SCHEDULE_ENABLE.name(), "true");
+
   static final List<Setting<?>> ALL = Setting.constantsOf(OwnShareSettings.class);
   static final List<Setting<?>> ONLY_STORED =
       List.of(ASSIGNMENT_INTERVAL_MS, ASSIGNOR_OFFLOAD_ENABLE);
 
   private OwnShareSettings() {}
+
+  /** Those of {@link #OF_NEW_QUEUES} that neither the group nor the broker has been given. */
+  public static Map<String, String> missingOfNewQueues(SettingValues inForce) {
+    Map<String, String> missing = new HashMap<>(OF_NEW_QUEUES);
+    missing.keySet().removeAll(inForce.given().keySet());
+    return missing;
+  }
 
   private static <T> Setting<T> own(Setting<T> ofBroker) {
     return ofBroker.renamed(ofBroker.name().substring("group.".length()));

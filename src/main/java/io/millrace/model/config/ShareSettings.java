@@ -37,11 +37,12 @@ public final class ShareSettings {
           .restricted(
               "latest, earliest, or a duration such as by_duration:PT1H", ShareSettings::isStart)
           .doc(
-              "Where a queue starts in a topic that it has not consumed before. Unless this is set, it reads all of a topic that is newer than itself.");
+              "Where a queue starts in a topic. Unless this is set, queues that Millrace's own clients and commands create store earliest.");
   public static final Setting<IsolationLevel> GROUP_SHARE_ISOLATION_LEVEL =
       Setting.choice("group.share.isolation.level", IsolationLevel.READ_UNCOMMITTED)
           .inAnyCase()
-          .doc("Whether workers get the records of open and aborted transactions.");
+          .doc(
+              "Whether workers get the records of open and aborted transactions. Unless this is set, Millrace's own queues store read_committed.");
   public static final Setting<Order> GROUP_SHARE_ORDER =
       Setting.choice("group.share.order", Order.NONE)
           .inAnyCase()
@@ -60,7 +61,8 @@ public final class ShareSettings {
           .doc("Upper limit of the exponential backoff that starts at share.retry.backoff.ms.");
   public static final Setting<Boolean> GROUP_SHARE_SCHEDULE_ENABLE =
       Setting.bool("group.share.schedule.enable", false)
-          .doc("Whether a record with the header deliver-at waits until that time.");
+          .doc(
+              "Whether a record with the header deliver-at waits until that time. Unless this is set, Millrace's own queues store true.");
   public static final Setting<Integer> GROUP_SHARE_MAX_SIZE =
       Setting.integer("group.share.max.size", 1_000, 1, 100_000)
           .doc("Maximum number of members of a share group.");

@@ -14,6 +14,10 @@ public enum DeadLetterCause {
       3,
       "the header deliver-at is neither milliseconds since 1970 nor a time such as 2030-01-31T12:00:00Z");
 
+  /** The sentence that replaces that of {@link #INVALID_DUE_TIME} if the header can be read. */
+  public static final String DUE_TOO_LATE =
+      "the topic's retention ends before the time in the header deliver-at; raise queue.retention.ms, and requeue the job";
+
   private final int id;
   private final String sentence;
 

@@ -85,6 +85,9 @@ public final class Features {
   /** The workers of the connection keep their locks if it is lost. */
   public static final String KEEP_LOCKS = "keepLocks";
 
+  /** A queue that a worker of the connection creates does not begin at the oldest record. */
+  public static final String QUEUES_FROM_LATEST = "queuesFromLatest";
+
   /** The server knows subscribeWorker. */
   public static final String LOST_STREAMS = "lostStreams";
 

@@ -9,12 +9,15 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;
 import io.millrace.share.SharePeers;
@@ -97,9 +100,24 @@ final class BusSharePeers implements SharePeers {
   public void findOrigins(
       GroupRequest.FindOrigins request, Consumer<GroupReply.Origins> whenAnswered) {
     call(
-        clients -> clients.askGroup(request, this::deadlineNanos),
+        clients ->
+            awaitSettings(clients, request.groupId())
+                .compose(known -> clients.askGroup(request, this::deadlineNanos)),
         (code, reason) -> GroupReply.Origins.refused(new GroupError(code, reason)),
         whenAnswered);
+  }
+
+  /**
+   * The wait for defaults that another node may just have stored for a new queue. A command that
+   * changes nothing completes when this node has the controller's image.
+   */
+  private Future<?> awaitSettings(NodeClients clients, String groupId) {
+    SettingValues inForce =
+        new NodeSettings(environment.settings(), clients::image)
+            .ofGroup(clients.image().group(groupId));
+    return OwnShareSettings.missingOfNewQueues(inForce).isEmpty()
+        ? Future.succeededFuture()
+        : clients.metadata().execute(new ControllerCommand.AlterGroup(groupId, Map.of()));
   }
 
   @Override

@@ -8,6 +8,8 @@ import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TierPointer;
 import io.millrace.partition.FetchWatch;
 import io.millrace.partition.OffsetLookup;
@@ -35,7 +37,10 @@ final class HostedLog implements ShareLog {
   private final Tasks tasks;
   private final Executor afterwards;
   private final QueueReadCache cache;
+  private final NodeSettings settings;
   private @Nullable FetchWatch watch;
+  private @Nullable ClusterImage retentionImage;
+  private long retentionMs;
   private @Nullable Erasures cachedWith;
 
   /**
@@ -52,7 +57,9 @@ final class HostedLog implements ShareLog {
       ShardPartitions partitions,
       Tasks tasks,
       Executor afterwards,
-      QueueReadCache cache) {
+      QueueReadCache cache,
+      NodeSettings settings) {
+    this.settings = settings;
     this.cache = cache;
     this.partition = partition;
     this.partitions = partitions;
@@ -63,6 +70,16 @@ final class HostedLog implements ShareLog {
   @Override
   public TopicPartition name() {
     return partition.name();
+  }
+
+  @Override
+  public long retentionMs() {
+    ClusterImage image = partitions.latestImage();
+    if (image != retentionImage) {
+      retentionImage = image;
+      retentionMs = QueueRetention.longestMs(settings, image, partition.id());
+    }
+    return retentionMs;
   }
 
   @Override

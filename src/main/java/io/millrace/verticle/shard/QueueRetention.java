@@ -83,7 +83,23 @@ final class QueueRetention {
 
   /** Whether neither the topic nor a default says how long its records stay. */
   private boolean isUnchosen(PartitionId id) {
-    ClusterImage image = partitions.latestImage();
+    return isUnchosen(settings, partitions.latestImage(), id);
+  }
+
+  /** How long a partition keeps the records that a queue needs, once a queue has read it. */
+  static long longestMs(NodeSettings settings, ClusterImage image, PartitionId id) {
+    long ownMs =
+        image
+            .topic(id.topicId())
+            .map(settings::ofTopic)
+            .map(TopicSettings::queueRetentionMs)
+            .orElse(-1L);
+    return isUnchosen(settings, image, id)
+        ? Math.max(ownMs, settings.get(LogSettings.QUEUE_AUTO_RETENTION_MS))
+        : ownMs;
+  }
+
+  private static boolean isUnchosen(NodeSettings settings, ClusterImage image, PartitionId id) {
     TopicImage topic = image.topic(id.topicId()).orElse(null);
     return topic != null
         && settings.get(LogSettings.QUEUE_AUTO_RETENTION_MS) > 0

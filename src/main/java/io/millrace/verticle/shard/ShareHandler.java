@@ -169,7 +169,9 @@ final class ShareHandler implements ShardListener {
       return;
     }
     QueueReadCache cache = new QueueReadCache(readMemory);
-    HostedLog log = new HostedLog(partition, partitions, tasks, context.afterwards(), cache);
+    HostedLog log =
+        new HostedLog(
+            partition, partitions, tasks, context.afterwards(), cache, context.settings());
     ShareLeader leader = new ShareLeader(groupId, id, log, context);
     led.computeIfAbsent(id, first -> new LinkedHashMap<>())
         .put(groupId, new Led(leader, log, cache));

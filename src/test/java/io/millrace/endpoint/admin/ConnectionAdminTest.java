@@ -50,6 +50,7 @@ class ConnectionAdminTest {
                 null,
                 null,
                 null,
+                null,
                 time,
                 () -> 0,
                 () -> 30_000,

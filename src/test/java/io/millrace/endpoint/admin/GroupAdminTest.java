@@ -65,6 +65,7 @@ class GroupAdminTest {
             null,
             null,
             null,
+            null,
             lease,
             TimeSource.SYSTEM,
             () -> 2,

@@ -82,6 +82,9 @@ final class ConnectionHandlers {
     if (message.getFeatures().contains(Features.KEEP_LOCKS)) {
       session.streams().keepLocks();
     }
+    if (message.getFeatures().contains(Features.QUEUES_FROM_LATEST)) {
+      session.streams().startQueuesAtEnd();
+    }
     session.send(
         new Welcome(
             version,

@@ -136,7 +136,12 @@ final class SubscriptionHandlers {
     Supplier<Future<?>> attempt =
         () ->
             QueueTake.storeAttempt(
-                loop, access, message.getGroup(), message.getTopics(), message.getFromEarliest());
+                loop,
+                access,
+                message.getGroup(),
+                message.getTopics(),
+                message.getFromEarliest(),
+                session.streams().startsQueuesAtEnd());
     session
         .streams()
         .open(

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.queue;
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.QueueDefaults;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
@@ -11,7 +12,6 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.OwnShareSettings;
-import io.millrace.model.image.NodeSettings;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
@@ -49,6 +49,11 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
     return new QueueAccess(loop, client, new Worker(group, UUID.randomUUID().toString(), 0));
   }
 
+  /** Stores the defaults of a new queue, which must precede its first worker. */
+  Future<Void> storeDefaults(boolean startsAtEnd) {
+    return new QueueDefaults(loop.admin()).beforeWorker(worker.groupId(), startsAtEnd);
+  }
+
   /** The same access, as the worker that an earlier request was. */
   QueueAccess as(String memberId) {
     return new QueueAccess(loop, client, new Worker(worker.groupId(), memberId, 0));
@@ -66,7 +71,8 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
 
   /** The queue's {@code share.delivery.count.limit}. */
   int deliveryLimit() {
-    return new NodeSettings(loop.services().settings(), loop::image)
+    return loop.admin()
+        .settings()
         .ofGroup(client.group(Operation.READ, worker.groupId()))
         .get(OwnShareSettings.DELIVERY_COUNT_LIMIT);
   }

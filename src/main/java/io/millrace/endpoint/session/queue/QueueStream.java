@@ -115,7 +115,8 @@ public final class QueueStream implements OpenStream {
   @Override
   public Future<Void> start(Future<Void> after) {
     return after
-        .transform(done -> membership.join())
+        .transform(done -> access.storeDefaults(session.streams().startsQueuesAtEnd()))
+        .compose(stored -> membership.join())
         .compose(joined -> fetcher.begin())
         .onSuccess(begun -> open());
   }

@@ -108,8 +108,13 @@ public final class QueueTake {
       ClientAccess client,
       String group,
       List<String> topics,
-      boolean fromEarliest) {
-    return FirstAttempt.storeRefused(loop, client, Isolation.UNCOMMITTED, group, topics)
+      boolean fromEarliest,
+      boolean startsAtEnd) {
+    QueueAccess access = QueueAccess.of(loop, client, group);
+    return access
+        .storeDefaults(startsAtEnd)
+        .compose(
+            stored -> FirstAttempt.storeRefused(loop, client, Isolation.UNCOMMITTED, group, topics))
         .compose(
             stored -> {
               List<String> existing =
@@ -119,15 +124,16 @@ public final class QueueTake {
                       .toList();
               return existing.isEmpty()
                   ? Future.succeededFuture()
-                  : new QueueFetcher(QueueAccess.of(loop, client, group), existing, fromEarliest)
-                      .begin();
+                  : new QueueFetcher(access, existing, fromEarliest).begin();
             });
   }
 
   /** Takes records; completes with the answer, which is in the heap. */
   public Future<ByteBuf> start() {
-    new GroupRequests(loop.admin(), access.client())
-        .ask(new GroupRequest.OpenShareGroup(options.group()))
+    GroupRequests requests = new GroupRequests(loop.admin(), access.client());
+    access
+        .storeDefaults(false)
+        .compose(stored -> requests.ask(new GroupRequest.OpenShareGroup(options.group())))
         // Otherwise a later request without the option would decide for some partitions.
         .compose(opened -> options.fromEarliest() ? fetcher.begin() : Future.succeededFuture())
         .onSuccess(begun -> guarded(this::fetch))

@@ -1,0 +1,185 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.BlockingQueueWorker;
+import io.millrace.client.QueueRecord;
+import io.millrace.endpoint.Listener;
+import io.millrace.model.config.OwnShareSettings;
+import io.millrace.testing.Await;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The defaults of new queues. Each test has a topic and a queue of one name. */
+class QueueDefaultsIT {
+  private static final long DAY_MS = Duration.ofDays(1).toMillis();
+
+  private static GuardedBroker broker;
+
+  @BeforeAll
+  static void start(@TempDir Path data) {
+    broker = new GuardedBroker(data);
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  private static void create(String topic) throws Exception {
+    broker.post("/v1/topics/" + topic, "{\"partitions\":1}");
+  }
+
+  private static void write(String topic, String value, long inMs) throws Exception {
+    JsonObject record = JsonObject.of("value", value);
+    if (inMs > 0) {
+      String due = Long.toString(System.currentTimeMillis() + inMs);
+      record.put("headers", JsonArray.of(JsonObject.of("name", "deliver-at", "value", due)));
+    }
+    broker.post("/v1/topics/" + topic + "/records", record.encode());
+  }
+
+  private static List<String> take(String name) throws Exception {
+    JsonObject body = JsonObject.of("topics", List.of(name), "maxRecords", 10, "waitMs", 20_000);
+    return broker
+        .post("/v1/queues/" + name + "/take", body.encode())
+        .getJsonArray("records")
+        .stream()
+        .map(each -> ((JsonObject) each).getString("value"))
+        .toList();
+  }
+
+  private static void configure(String queue, String name, String value) throws Exception {
+    String body = JsonObject.of("settings", Map.of(name, value)).encode();
+    assertThat(broker.send("PATCH", "/v1/queues/" + queue, body).statusCode()).isEqualTo(200);
+  }
+
+  private static Map<String, Object> settings(String queue) throws Exception {
+    return broker.get("/v1/queues/" + queue).getJsonObject("settings").getMap();
+  }
+
+  private static BlockingQueueWorker worker(String name, Map<String, String> more)
+      throws Exception {
+    Map<String, String> settings = new HashMap<>(more);
+    settings.put("group.id", name);
+    settings.put("bootstrap.servers", broker.address(Listener.TCP));
+    settings.put("sasl.jaas.config", broker.kafkaSettings().getProperty("sasl.jaas.config"));
+    BlockingQueueWorker worker = BlockingQueueWorker.open(settings);
+    worker.subscribe(List.of(name));
+    return worker;
+  }
+
+  @Test
+  void shouldRunEarlierJobsButNoneThatIsAbortedOrNotDue() throws Exception {
+    // given
+    create("first");
+    try (var producer = broker.openTransaction("first", "first", 2)) {
+      producer.abortTransaction();
+    }
+    write("first", "in a month", 30 * DAY_MS);
+    write("first", "now", 0);
+
+    // when
+    try (BlockingQueueWorker worker = worker("first", Map.of())) {
+      // then
+      assertThat(worker.poll(Await.LIMIT)).map(QueueRecord::valueText).containsExactly("now");
+    }
+    assertThat(settings("first")).isEqualTo(OwnShareSettings.OF_NEW_QUEUES);
+    assertThat(broker.get("/v1/queues/first").encode())
+        .contains("\"dead\":\"0\"", "\"delayed\":\"1\"")
+        .doesNotContain("keeps records");
+  }
+
+  @Test
+  void shouldMakeADeadLetterOfAJobThatWouldExpireUnrun() throws Exception {
+    // given
+    create("late");
+    broker.post(
+        "/v1/topics/late.dead",
+        "{\"settings\":{\"errors.deadletterqueue.group.enable\":\"true\"}}");
+    configure("late", "errors.deadletterqueue.topic.name", "late.dead");
+    write("late", "next year", 365 * DAY_MS);
+    write("late", "now", 0);
+
+    // when
+    assertThat(take("late")).containsExactly("now");
+
+    // then
+    assertThat(
+            broker.get("/v1/topics/late.dead/records?partition=0&offset=0&waitMs=20000").encode())
+        .contains("next year", "retention ends before");
+  }
+
+  @Test
+  void shouldKeepAStartThatTheWorkerOrTheOperatorHasGiven() throws Exception {
+    // given
+    for (String name : List.of("asked", "set")) {
+      create(name);
+      write(name, "history", 0);
+    }
+    configure("set", "share.auto.offset.reset", "latest");
+
+    // when
+    worker("asked", Map.of("auto.offset.reset", "latest")).close();
+    worker("set", Map.of()).close();
+
+    // then
+    for (String name : List.of("asked", "set")) {
+      write(name, "new", 0);
+      assertThat(take(name)).containsExactly("new");
+      assertThat(settings(name)).containsEntry("share.schedule.enable", "true");
+    }
+  }
+
+  @Test
+  void shouldLeaveAQueueOfKafkasConsumerAsItIs() throws Exception {
+    // given
+    create("kafka");
+    write("kafka", "history", 0);
+    Properties client = broker.kafkaSettings();
+    client.put("group.id", "kafka");
+    try (var consumer =
+        new KafkaShareConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of("kafka"));
+      Await.until(
+          "the queue has begun",
+          () -> {
+            assertThat(consumer.poll(Duration.ofMillis(50))).isEmpty();
+            return broker.get("/v1/groups").encode().contains("\"kafka\"")
+                && !broker.get("/v1/queues/kafka").getJsonArray("partitions").isEmpty();
+          });
+    }
+
+    // when
+    write("kafka", "scheduled", DAY_MS);
+
+    // then
+    assertThat(take("kafka")).containsExactly("scheduled");
+    assertThat(settings("kafka")).isEmpty();
+  }
+
+  @Test
+  void shouldRemoveTheDefaultsWithTheirQueue() throws Exception {
+    // given
+    create("brief");
+    worker("brief", Map.of()).close();
+
+    // when
+    assertThat(broker.send("DELETE", "/v1/groups/brief", "").statusCode()).isLessThan(300);
+
+    // then
+    assertThat(broker.send("GET", "/v1/queues/brief", "").statusCode()).isEqualTo(404);
+  }
+}
