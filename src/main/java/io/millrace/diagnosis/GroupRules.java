@@ -55,6 +55,7 @@ public final class GroupRules {
     } else if (group.unreadRecords() + group.behindTransaction() > 0) {
       problems.add(withoutMembers(group, nowMs));
     }
+    MixedConditions.examine(group).ifPresent(problems::add);
     missed(group).ifPresent(problems::add);
     return problems;
   }

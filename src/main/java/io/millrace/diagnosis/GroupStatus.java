@@ -2,6 +2,7 @@ package io.millrace.diagnosis;
 
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupState;
+import io.millrace.model.group.MemberCondition;
 import io.millrace.model.share.QueuePartition;
 import io.millrace.model.transaction.BlockingTransaction;
 import java.util.List;
@@ -76,8 +77,21 @@ public record GroupStatus(
    * @param clientId the name that it gives itself; may be empty
    * @param host its address, numeric
    * @param positions the number of its partitions in which the group has committed
+   * @param subscribed the names of its topics, and its pattern
+   * @param condition see {@link io.millrace.model.group.MemberCondition}
    */
-  public record Member(String memberId, String clientId, String host, long positions) {
+  public record Member(
+      String memberId,
+      String clientId,
+      String host,
+      long positions,
+      List<String> subscribed,
+      String condition) {
+    /** A member that reads all records. */
+    public Member(String memberId, String clientId, String host, long positions) {
+      this(memberId, clientId, host, positions, List.of(), MemberCondition.NONE);
+    }
+
     /** Its name as people know it, with its address. */
     public String name() {
       return (clientId.isEmpty() ? memberId : clientId) + " at " + host;

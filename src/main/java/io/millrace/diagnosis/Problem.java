@@ -128,6 +128,8 @@ public record Problem(
         "the object store has a backup to restore", "nodes report a backup to restore"),
     NODE_UNKNOWN("a node was not examined", "nodes were not examined"),
     OPEN_TRANSACTION("a transaction is hanging", "transactions are hanging"),
+    MIXED_CONDITIONS(
+        "a group's members have different conditions", "groups' members have different conditions"),
     REBALANCES_OFTEN("a group rebalances repeatedly", "groups rebalance repeatedly"),
     REBALANCE("a group is stuck rebalancing", "groups are stuck rebalancing"),
     NOT_COMMITTING("a group is not committing offsets", "groups are not committing offsets"),

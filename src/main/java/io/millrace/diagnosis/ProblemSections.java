@@ -102,6 +102,7 @@ public final class ProblemSections {
           at("operate/troubleshooting.html#clients-cannot-connect", Kind.CLIENT_REFUSED),
           at(
               "operate/troubleshooting.html#consumers-lag-or-miss-records",
+              Kind.MIXED_CONDITIONS,
               Kind.REBALANCES_OFTEN,
               Kind.REBALANCE,
               Kind.NOT_COMMITTING,

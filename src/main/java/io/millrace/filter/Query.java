@@ -237,7 +237,12 @@ public final class Query {
 
   /** Its conditions and selection as a text that is the same on every node, in any spelling. */
   public String canonicalText() {
-    return CanonicalText.of(where) + (select == null ? "" : select.canonicalPaths());
+    return canonicalCondition() + (select == null ? "" : select.canonicalPaths());
+  }
+
+  /** As {@link #canonicalText}, without the selection. */
+  public String canonicalCondition() {
+    return CanonicalText.of(where);
   }
 
   /** Whether the reader or its ticket selects parts of values. */

@@ -176,10 +176,14 @@ final class ConsumerHeartbeats {
     List<String> names = request.subscribedTopicNames();
     String regex =
         Objects.requireNonNullElse(request.subscribedTopicRegex(), last.subscribedTopicRegex());
-    String rackId = request.rackId();
+    // A static member that joins again without its condition has none.
+    boolean keepsRack =
+        request.rackId() == null
+            && (request.memberEpoch() != MemberProgress.JOINING
+                || TopicConditions.of(last).isEmpty());
     return new ConsumerMemberValue(
         request.member().instanceId().or(last::instanceId),
-        rackId == null ? last.rackId() : Optional.of(rackId),
+        keepsRack ? last.rackId() : Optional.ofNullable(request.rackId()),
         request.origin(),
         request.rebalanceTimeoutMs() < 0 ? last.rebalanceTimeoutMs() : request.rebalanceTimeoutMs(),
         names == null ? last.subscribedTopicNames() : names.stream().distinct().sorted().toList(),

@@ -106,6 +106,7 @@ final class MemberUpdate {
     }
     if (!now.subscribedTopicNames().equals(before.subscribedTopicNames())
         || !now.subscribedTopicRegex().equals(before.subscribedTopicRegex())
+        || !TopicConditions.of(now).equals(TopicConditions.of(before))
         || !now.reader().map(Reader::user).equals(before.reader().map(Reader::user))
         || !now.reader().map(Reader::groups).equals(before.reader().map(Reader::groups))) {
       return RebalanceReasons.subscribed(request.memberId(), now.origin());

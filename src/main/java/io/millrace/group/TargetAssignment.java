@@ -88,6 +88,8 @@ final class TargetAssignment {
       GroupBatch batch, Map<String, ConsumerMemberValue> members, @Nullable HandOver handOver) {
     Map<TopicId, Integer> partitionCounts =
         subscriptions.partitionCounts(members.values(), batch.image());
+    TopicConditions conditions =
+        new TopicConditions(state, members, value -> subscriptions.topicsOf(value, batch.image()));
     Map<String, MemberSpec> specs = new HashMap<>();
     members.forEach(
         (memberId, value) ->
@@ -95,7 +97,7 @@ final class TargetAssignment {
                 memberId,
                 new MemberSpec(
                     value.instanceId(),
-                    subscriptions.topicsOf(value, batch.image()),
+                    conditions.topicsOf(value),
                     currentOf(memberId, handOver))));
     return anchors.assign(
         assignors.chosenBy(members.values()), new AssignmentSpec(specs, partitionCounts));

@@ -32,6 +32,9 @@ final class ConsumerClient implements TestMember {
   private boolean losesReply;
   private @Nullable Set<PartitionId> lastSaid;
 
+  /** The rack of its heartbeats; null for none. */
+  @Nullable String rack;
+
   ConsumerClient(
       Coordination coordination, String memberId, Optional<String> instanceId, Set<String> topics) {
     this.coordination = coordination;
@@ -168,7 +171,7 @@ final class ConsumerClient implements TestMember {
         new GroupRequest.Member(memberId, instanceId),
         new GroupRequest.ClientOrigin("client", "host"),
         memberEpoch,
-        null,
+        rack,
         rebalanceTimeoutMs,
         names,
         pattern,

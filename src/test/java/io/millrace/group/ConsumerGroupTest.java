@@ -13,6 +13,7 @@ import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
+import io.millrace.model.group.MemberCondition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +67,42 @@ class ConsumerGroupTest {
     assertThat(describe().state()).isEqualTo(GroupState.STABLE);
     assertThat(describe().type()).isEqualTo(GroupType.CONSUMER);
     assertThat(describe().rebalanceCause()).contains("member a").contains("joined");
+  }
+
+  @Test
+  void shouldLetAMemberWithAnotherConditionWaitUntilTheEarlierOnesHaveLeft() {
+    // given
+    ConsumerClient c = client("c");
+    a.rack = MemberCondition.of("new");
+    b.rack = MemberCondition.of("old");
+    c.rack = MemberCondition.of("old");
+    settle(b, c);
+
+    // when // then
+    settle(a, b, c);
+    assertThat(List.of(a, b, c)).map(each -> each.owned().size()).containsExactly(0, 2, 2);
+    b.leave();
+    settle(a, c);
+    assertThat(List.of(a, c)).map(each -> each.owned().size()).containsExactly(0, 4);
+    c.leave();
+    settle(a);
+    assertThat(a.owned()).hasSize(4);
+  }
+
+  @Test
+  void shouldNotHoldUpOtherRacksOrTheConditionsOfOtherTopics() {
+    // given
+    coordination.createTopic("refunds", 3);
+    ConsumerClient c = new ConsumerClient(coordination, "c", Optional.empty(), Set.of("refunds"));
+    a.rack = "east";
+    b.rack = "west";
+    c.rack = MemberCondition.of("large");
+
+    // when
+    settle(a, b, c);
+
+    // then
+    assertThat(List.of(a, b, c)).map(each -> each.owned().size()).containsExactly(2, 2, 3);
   }
 
   @Test

@@ -117,6 +117,38 @@ class FilteredClientsIT {
   }
 
   @Test
+  void shouldLetAMemberWithAnotherConditionWaitAndNameBoth() throws Exception {
+    // given
+    create("deployed", 2);
+    try (BlockingConsumer next = BlockingConsumer.open(memberOfDeployed("next"))) {
+      try (BlockingConsumer old = BlockingConsumer.open(memberOfDeployed("old"))) {
+        old.subscribe(Subscription.topics("deployed").where("key = 'a'"));
+        write("deployed", "a", "1");
+        Await.until("the old member reads", () -> !old.poll(PATIENCE).isEmpty());
+
+        // when
+        next.subscribe(Subscription.topics("deployed").where("key IN ('a', 'b')"));
+
+        // then
+        assertThat(broker.get("/v1/why?group=deployed").encode())
+            .contains("different conditions", "old at ", "next at ");
+        assertThat(broker.get("/v1/groups/deployed").getJsonArray("partitions"))
+            .extracting(each -> ((JsonObject) each).getString("memberId"))
+            .hasSize(2)
+            .satisfies(owners -> assertThat(owners.get(0)).isNotNull().isEqualTo(owners.get(1)));
+      }
+      write("deployed", "b", "2");
+      Await.until(
+          "the next member reads",
+          () -> next.poll(PATIENCE).stream().anyMatch(each -> "2".equals(each.valueText())));
+    }
+  }
+
+  private static Map<String, String> memberOfDeployed(String name) {
+    return settings("group.id", "deployed", "client.id", name, "auto.offset.reset", "earliest");
+  }
+
+  @Test
   void shouldLoseNoStepOfCompetingWriters() throws Exception {
     // given
     create("counters", 3);

@@ -25,6 +25,7 @@ import io.millrace.model.group.GroupReply.OffsetsFetched;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
+import io.millrace.model.group.MemberCondition;
 import io.millrace.model.group.PartitionProgress;
 import io.millrace.model.image.GroupCoordinators;
 import io.millrace.model.image.NodeSettings;
@@ -433,7 +434,18 @@ final class GroupExaminer {
       // Kafka's clients are stored with a slash before the address, as Kafka does it.
       String host = member.origin().clientHost().replaceFirst("^/", "");
       String id = member.member().memberId();
-      members.add(new Member(id, member.origin().clientId(), host, positions.getOrDefault(id, 0L)));
+      List<String> subscribed = new ArrayList<>(member.subscribedTopicNames());
+      if (!member.subscribedTopicRegex().isEmpty()) {
+        subscribed.add(member.subscribedTopicRegex());
+      }
+      members.add(
+          new Member(
+              id,
+              member.origin().clientId(),
+              host,
+              positions.getOrDefault(id, 0L),
+              subscribed,
+              MemberCondition.in(member.rackId())));
     }
     Set<String> topics =
         Stream.concat(

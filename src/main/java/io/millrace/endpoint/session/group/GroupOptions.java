@@ -1,7 +1,9 @@
 package io.millrace.endpoint.session.group;
 
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.group.MemberCondition;
 import io.millrace.protocol.stream.message.Subscribe;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param memberEpoch the last one that the client received, 0 to join
  * @param assignor empty for the server's choice
  * @param autoCommitIntervalMs 0 if only the client commits
+ * @param condition see {@link MemberCondition}; null if the member reads all records
  */
 record GroupOptions(
     String group,
@@ -24,7 +27,8 @@ record GroupOptions(
     String assignor,
     int autoCommitIntervalMs,
     int maxPollIntervalMs,
-    int rebalanceTimeoutMs) {
+    int rebalanceTimeoutMs,
+    @Nullable String condition) {
   private static final int MAX_ID_LENGTH = 249;
 
   /**
@@ -32,7 +36,7 @@ record GroupOptions(
    *
    * @throws StreamException INVALID_REQUEST or INVALID_GROUP_ID if they make no sense
    */
-  static @Nullable GroupOptions of(Subscribe message) {
+  static @Nullable GroupOptions of(Subscribe message, Query query) {
     String group = message.getGroup();
     if (group == null) {
       require(
@@ -64,7 +68,8 @@ record GroupOptions(
         Objects.requireNonNullElse(message.getAssignor(), ""),
         message.getAutoCommitIntervalMs(),
         message.getMaxPollIntervalMs(),
-        message.getRebalanceTimeoutMs());
+        message.getRebalanceTimeoutMs(),
+        query.hasCondition() ? MemberCondition.of(query.canonicalCondition()) : null);
   }
 
   boolean commitsByItself() {

@@ -58,7 +58,7 @@ final class MemberRequests {
             member,
             origin,
             epoch,
-            null,
+            all ? options.condition() : null,
             all ? options.rebalanceTimeoutMs() : -1,
             all ? topics.names() : null,
             all ? topics.patternText() : null,

@@ -107,7 +107,7 @@ public final class StreamSubscription implements OpenStream {
     this.refilter = hasVersion ? filter : null;
     try {
       filter.run();
-      GroupOptions options = GroupOptions.of(message);
+      GroupOptions options = GroupOptions.of(message, query);
       this.group =
           options == null ? null : new GroupStream(stream, claims, options, topics, start, access);
       if (group == null) {
