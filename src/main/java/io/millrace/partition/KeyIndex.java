@@ -18,7 +18,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.KeyIndexStatus;
 import io.millrace.model.KeyIndexStatus.State;
-import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
@@ -30,7 +29,6 @@ import io.millrace.record.ErasureFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -332,35 +330,28 @@ public final class KeyIndex {
    * record may be behind an open transaction, and is not the key's last one, this waits.
    */
   public void findCommitted(IndexKey key, long deadlineNanos, Consumer<KeyResult> whenFound) {
-    long stableOffset = partition.lastStableOffset();
     long committedOffset = partition.highWatermark();
+    long openOffset = partition.lastStableOffset();
     pending.continueAt(log.endOffset());
-    if (stableOffset >= committedOffset || !pending.mayHaveDecided(key, stableOffset)) {
+    if (openOffset >= committedOffset || !pending.mayHaveDecided(key, openOffset)) {
       find(List.of(key), deadlineNanos, whenFound);
       return;
     }
     Consumer<Refused> whenRefused =
         refused -> whenFound.accept(KeyResult.failed(refused.error(), refused.reason()));
-    PendingKeys.Latest latest = pending.latest(key, stableOffset);
-    boolean isKnown =
-        latest != null && !latest.isTransactional() && latest.offset() < committedOffset;
+    PendingKeys.Latest latest = pending.latest(key, openOffset);
+    boolean isKnown = latest != null && latest.isPlainBelow(committedOffset);
     long endOffset =
         latest == null ? committedOffset : Math.min(committedOffset, latest.offset() + 1);
     // The caller asks again, and so learns the cause before its own deadline.
     long untilNanos = time.monotonicNanos() + RETRY_NANOS;
-    Runnable answer =
-        () -> lookUp(List.of(key), isKnown ? endOffset : stableOffset, whenFound, whenRefused);
-    whenStable(
-        deadlineNanos,
-        stable -> true,
-        stable -> {
-          if (isKnown) {
-            answer.run();
-          } else {
-            waiting.add(new KeyLookups.Lookup(endOffset, untilNanos, answer, whenRefused));
-          }
-        },
-        whenRefused);
+    Runnable answer = () -> lookUp(List.of(key), openOffset, whenFound, whenRefused);
+    Consumer<Long> then =
+        isKnown
+            ? stable -> lookUp(List.of(key), endOffset, whenFound, whenRefused)
+            : stable ->
+                waiting.add(new KeyLookups.Lookup(endOffset, untilNanos, answer, whenRefused));
+    whenStable(deadlineNanos, stable -> true, then, whenRefused);
   }
 
   /**
@@ -384,7 +375,7 @@ public final class KeyIndex {
         deadlineNanos,
         stableOffset -> false,
         stableOffset -> {
-          Refused doubt = doubt(KeyVersion.NONE);
+          Refused doubt = answers().doubt(KeyVersion.NONE);
           if (doubt == null) {
             read(store.listing(range, limit, partition.highWatermark()), whenListed, whenRefused);
           } else {
@@ -457,7 +448,12 @@ public final class KeyIndex {
     }
     ErasureFilter erased = erased();
     Consumer<long[]> answer =
-        found -> whenFound.accept(resultOf(hiding(erased, keys, found), undecided, endOffset));
+        found -> {
+          KeyResult result =
+              answers().resultOf(KeyAnswers.hiding(erased, keys, found), undecided, endOffset);
+          node.onLookups(result.offsets().size());
+          whenFound.accept(result);
+        };
     if (areKnown) {
       answer.accept(versions);
     } else {
@@ -465,15 +461,8 @@ public final class KeyIndex {
     }
   }
 
-  /** Turns the versions of erased records into tombstones. */
-  private static long[] hiding(ErasureFilter erased, List<IndexKey> keys, long[] versions) {
-    for (int at = 0; at < versions.length; at++) {
-      long offset = KeyVersion.offset(versions[at]);
-      if (offset >= 0 && erased.hides(keys.get(at).bytes(), offset)) {
-        versions[at] = KeyVersion.of(offset, true);
-      }
-    }
-    return versions;
+  private KeyAnswers answers() {
+    return new KeyAnswers(partition.name(), log.startOffset(), store.unreadBatch());
   }
 
   /** Runs a read of the store's files. */
@@ -493,29 +482,6 @@ public final class KeyIndex {
               asked.onFailed(failure);
               whenRefused.accept(behind("a read of its files has failed"));
             });
-  }
-
-  /**
-   * @param undecided the keys with a later record, which keeps an absent key in this partition
-   */
-  private KeyResult resultOf(long[] versions, BitSet undecided, long endOffset) {
-    List<Long> offsets = new ArrayList<>(versions.length);
-    for (int at = 0; at < versions.length; at++) {
-      long version = retained(versions[at]);
-      Refused doubt = doubt(version);
-      if (doubt != null) {
-        return KeyResult.failed(doubt.error(), doubt.reason());
-      }
-      boolean isDeleted =
-          KeyVersion.isTombstone(version) || (version == KeyVersion.NONE && undecided.get(at));
-      offsets.add(isDeleted ? KeyResult.DELETED : KeyVersion.offset(version));
-    }
-    node.onLookups(offsets.size());
-    return KeyResult.found(endOffset, offsets);
-  }
-
-  private long retained(long version) {
-    return KeyVersion.offset(version) < log.startOffset() ? KeyVersion.NONE : version;
   }
 
   /** Whether it may have a value whose key's hash is that of another of so many partitions. */
@@ -541,17 +507,6 @@ public final class KeyIndex {
 
   private void refuseWaiting(String cause) {
     waiting.refuseAll(() -> behind(cause));
-  }
-
-  /** The refusal if a key may have a later record than this one; otherwise null. */
-  private @Nullable Refused doubt(long version) {
-    UnreadBatch batch = store.unreadBatch().orElse(null);
-    return batch == null || KeyVersion.offset(version) >= batch.nextOffset()
-        ? null
-        : new Refused(
-            ErrorCode.KEY_INDEX_INCOMPLETE,
-            "the key may be in the batch at offset %s of %s, which the server cannot read: %s"
-                .formatted(batch.baseOffset(), partition.name(), batch.cause()));
   }
 
   /** Why the index answers nothing in its state; null if it does. */
@@ -634,8 +589,9 @@ public final class KeyIndex {
     if (version == KeyVersion.UNKNOWN) {
       return behind("the key has to be read from disk");
     }
-    AppendOutcome doubt = doubt(retained(version));
-    return doubt == null ? ConditionCheck.compare(condition, retained(version)) : doubt;
+    long retained = answers().retained(version);
+    AppendOutcome doubt = answers().doubt(retained);
+    return doubt == null ? ConditionCheck.compare(condition, retained) : doubt;
   }
 
   /** The index as its store sees it. */

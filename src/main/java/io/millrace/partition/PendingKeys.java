@@ -49,6 +49,11 @@ final class PendingKeys {
     long version() {
       return KeyVersion.of(offset, isTombstone);
     }
+
+    /** Whether it is in no transaction, and below this offset. */
+    boolean isPlainBelow(long endOffset) {
+      return !isTransactional && offset < endOffset;
+    }
   }
 
   PendingKeys(KeyTable table) {

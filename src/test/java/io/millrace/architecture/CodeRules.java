@@ -113,6 +113,8 @@ final class CodeRules {
           "endpoint.access.ControllerAccess",
           "endpoint.access.GroupAccess",
           "endpoint.access.TransactionAccess",
+          // The defaults of a queue, after its worker or its change was allowed.
+          "endpoint.admin.QueueDefaults",
           // Internal topics.
           "endpoint.kafka.transaction.AddOffsetsToTxnHandler",
           "endpoint.kafka.admin.BrokerConfigs",

@@ -343,10 +343,12 @@ class RestoreIT {
                         System.currentTimeMillis() - round * 50_000L)));
         source.done("topic", "split", "grown", "--from", "1");
       }
-      source.done("cluster", "backup");
+      assertThat(source.talk("cluster", "backup").exitCode()).isZero();
       source.done("topic", "create", "clicks", "--config", "remote.storage.enable=false");
       assertThat(source.talk("cluster", "backup").exitCode()).isEqualTo(1);
-      assertThat(source.done("cluster", "backup", "--partial")).contains("not tiered: clicks");
+      CommandResult partial = source.talk("cluster", "backup", "--partial");
+      assertThat(partial.exitCode()).isZero();
+      assertThat(partial.out()).contains("not tiered: clicks");
     }
     try (CommandBroker copy = broker(folder.resolve("copy"), folder.resolve("bucket"))) {
       // when

@@ -130,9 +130,9 @@ class FilteredClientsIT {
         next.subscribe(Subscription.topics("deployed").where("key IN ('a', 'b')"));
 
         // then
-        assertThat(broker.get("/v1/why?group=deployed").encode())
+        assertThat(broker.http().get("/v1/why?about=group%20deployed").encode())
             .contains("different conditions", "old at ", "next at ");
-        assertThat(broker.get("/v1/groups/deployed").getJsonArray("partitions"))
+        assertThat(broker.http().get("/v1/groups/deployed").getJsonArray("partitions"))
             .extracting(each -> ((JsonObject) each).getString("memberId"))
             .hasSize(2)
             .satisfies(owners -> assertThat(owners.get(0)).isNotNull().isEqualTo(owners.get(1)));

@@ -16,6 +16,7 @@ import io.millrace.partition.OffsetLookup;
 import io.millrace.partition.Partition;
 import io.millrace.record.ErasureFilter;
 import io.millrace.record.ReadResult;
+import io.millrace.share.JobRetention;
 import io.millrace.share.ShareLog;
 import java.io.IOException;
 import java.util.List;
@@ -77,7 +78,7 @@ final class HostedLog implements ShareLog {
     ClusterImage image = partitions.latestImage();
     if (image != retentionImage) {
       retentionImage = image;
-      retentionMs = QueueRetention.longestMs(settings, image, partition.id());
+      retentionMs = JobRetention.longestMs(settings, image, partition.id());
     }
     return retentionMs;
   }

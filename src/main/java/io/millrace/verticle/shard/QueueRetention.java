@@ -1,23 +1,19 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
-import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.LogSettings;
-import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.share.JobRetention;
 import io.millrace.share.NeededOffsets;
 import io.millrace.share.SharePeers;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,35 +77,8 @@ final class QueueRetention {
     }
   }
 
-  /** Whether neither the topic nor a default says how long its records stay. */
   private boolean isUnchosen(PartitionId id) {
-    return isUnchosen(settings, partitions.latestImage(), id);
-  }
-
-  /** How long a partition keeps the records that a queue needs, once a queue has read it. */
-  static long longestMs(NodeSettings settings, ClusterImage image, PartitionId id) {
-    long ownMs =
-        image
-            .topic(id.topicId())
-            .map(settings::ofTopic)
-            .map(TopicSettings::queueRetentionMs)
-            .orElse(-1L);
-    return isUnchosen(settings, image, id)
-        ? Math.max(ownMs, settings.get(LogSettings.QUEUE_AUTO_RETENTION_MS))
-        : ownMs;
-  }
-
-  private static boolean isUnchosen(NodeSettings settings, ClusterImage image, PartitionId id) {
-    TopicImage topic = image.topic(id.topicId()).orElse(null);
-    return topic != null
-        && settings.get(LogSettings.QUEUE_AUTO_RETENTION_MS) > 0
-        && image.supports(Feature.QUEUE_RETENTION)
-        && image.topic(InternalTopics.SHARE_STATE).isPresent()
-        && topic.readOnlyMirror().isEmpty()
-        && TopicSettings.queueRetentionMs(settings.ofTopic(topic)) >= 0
-        && Stream.of(TopicSettings.RETENTION_MS, TopicSettings.QUEUE_RETENTION_MS)
-            .allMatch(
-                each -> settings.levels(topic, each).get(0).source() == SettingSource.DEFAULT);
+    return JobRetention.isUnchosen(settings, partitions.latestImage(), id);
   }
 
   /** A failure is repeated at the next check of retention. */
