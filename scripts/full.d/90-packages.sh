@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Builds the Debian package and the archive; installs the package in a new Debian root, runs the broker as its service does, on data that the
 # first release wrote, installs it once more as an upgrade, and removes it. From the package and from the archive, runs the manual's tour.
-# Needs root, and a Debian mirror for the new root.
+# First it checks the service and the upgrade from 0.10.0, with a stand-in for systemctl. Needs root, and a Debian mirror for the new root.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/prerequisites.sh
 source scripts/lib/prerequisites.sh
+# shellcheck source=scripts/lib/debian-service.sh
+source scripts/lib/debian-service.sh
 
 [[ $(id -u) -eq 0 ]] || { echo 'not run: the packages (needs root)'; exit 0; }
 can_run 'the packages' debootstrap unzip python3 ip:iproute2 man:man-db || exit 0
@@ -81,6 +83,7 @@ debootstrap --variant=minbase --include=adduser,openjdk-17-jre-headless,ca-certi
 mount -t proc proc "$root/proc"
 mount --rbind /dev "$root/dev" && mount --make-rslave "$root/dev"
 cp "$package" "$root/millrace.deb"
+check_service "$root" "$package"
 
 inside dpkg --install /millrace.deb >/dev/null
 gunzip -c src/test/resources/released/190c16c/data.zip.gz >"$work/data.zip"
