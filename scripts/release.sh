@@ -23,7 +23,7 @@ usage() {
 require_tools() {
   local tool
   require_java
-  for tool in npm jq unzip sha256sum; do
+  for tool in npm jq sha256sum; do
     command -v "$tool" >/dev/null || fail "$tool was not found; install it"
   done
   [[ $with_chart == no ]] || command -v helm >/dev/null || fail 'helm was not found; install it, or add --no-chart'
@@ -43,10 +43,9 @@ require_versions() {
 build_java() {
   # shellcheck disable=SC2086  # a list of words
   mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet -Pquick,packages -Dmillrace.commit="$commit" package \
-    "$CYCLONEDX:makeBom" -DoutputFormat=json -DprojectType=application -DincludeProvidedScope=false \
-    dependency:copy-dependencies -DincludeScope=runtime
+    "$CYCLONEDX:makeBom" -DoutputFormat=json -DprojectType=application -DincludeProvidedScope=false
   cp target/millrace.jar "$out/millrace-$version.jar"
-  cp "target/millrace-$version.tar.gz" target/millrace_*_all.deb conf/cluster.schema.json "$out"
+  cp "target/millrace-$version.tar.gz" target/millrace_*_all.deb target/THIRD-PARTY-NOTICES.txt conf/cluster.schema.json "$out"
   scripts/check/client-artifacts.sh "$out/maven"
   find "$out/maven" -type f ! -name '*.jar' ! -name '*.pom' -delete
 }
@@ -59,26 +58,6 @@ libraries() {
   done
   jq --arg all "$BROWSER_LIBRARIES" '.components += [$all | splits(" ") | split(":") |
     {type: "library", name: .[0], version: .[1], purl: "pkg:npm/\(.[0])@\(.[1])", licenses: [{license: {id: .[2]}}]}]' target/bom.json
-}
-
-# notices LIST: the licence that each library declares, and then the licence and notice files in its jar.
-notices() {
-  local unknown jar entry
-  unknown=$(jq -r '.components[] | select(.licenses | length == 0) | .purl' "$1")
-  [[ -z $unknown ]] || fail "these libraries declare no licence: $unknown"
-  printf 'Millrace %s contains these libraries.\n\n' "$version"
-  jq -r '.components[] | "\(.group // "npm"):\(.name):\(.version)  " +
-    ([.licenses[] | .expression // ([.license | .id // .name, .url // empty] | join(" "))] | join(", "))' "$1" | sort -u
-  for entry in "${BROWSER_LICENCES[@]}"; do
-    printf '\n===== %s\n\n' "${entry##*/}"
-    cat "$entry"
-  done
-  for jar in target/dependency/*.jar; do
-    unzip -Z1 "$jar" | awk 'tolower($0) ~ /licen[cs]e|notice|copying/ && !/(\/|\.class)$/' | while read -r entry; do
-      printf '\n===== %s: %s\n\n' "${jar##*/}" "$entry"
-      unzip -p "$jar" "$entry"
-    done
-  done
 }
 
 build_image() {
@@ -120,7 +99,6 @@ npm pack --silent --ignore-scripts --pack-destination "$out/npm" >/dev/null
 [[ $with_chart == no ]] || helm package "$CHART" --destination "$out/helm" >/dev/null
 build_java
 libraries >"$out/millrace-$version.cdx.json"
-notices "$out/millrace-$version.cdx.json" >"$out/THIRD-PARTY-NOTICES.txt"
 [[ $with_image == no ]] || build_image
 
 cd "$out"

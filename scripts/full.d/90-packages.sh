@@ -99,6 +99,7 @@ stop_broker
 say 'installed, and run on data of the first release'
 
 diff -r target/packages/manual/debian "$root/usr/share/doc/millrace" --exclude=copyright || fail 'the package lacks files of its manual'
+cmp target/THIRD-PARTY-NOTICES.txt "$root/usr/share/millrace/THIRD-PARTY-NOTICES.txt" || fail 'the package lacks the notices'
 tour "$root" /usr/share/doc/millrace millrace
 say 'the tour runs from the package'
 
@@ -122,6 +123,7 @@ inside dpkg --purge millrace
 say 'removed, and the data kept'
 
 tar -xzf target/millrace-*.tar.gz -C "$root/opt"
+cmp target/THIRD-PARTY-NOTICES.txt "$root"/opt/millrace-*/THIRD-PARTY-NOTICES.txt || fail 'the archive lacks the notices'
 tour "$root" "$(cd "$root" && echo opt/millrace-*)" bin/millrace
 man -l "$root"/opt/millrace-*/man/millrace.1 | sed -n 1,3p
 say 'the tour runs from the archive'

@@ -45,6 +45,8 @@ build() {
   tar -tzf "npm/millrace-$VERSION.tgz" | grep '/millrace\.js$'
   jq -e '[.components[].name] | index("vertx-core") and (index("junit-jupiter-api") | not)' "millrace-$VERSION.cdx.json" >/dev/null
   grep -q '^===== kafka-clients.*NOTICE' THIRD-PARTY-NOTICES.txt
+  unzip -p "millrace-$VERSION.jar" THIRD-PARTY-NOTICES.txt | cmp - THIRD-PARTY-NOTICES.txt
+  unzip -p maven/io/millrace/millrace-client-shaded/*/*-"$VERSION.jar" META-INF/THIRD-PARTY-NOTICES.txt | cmp - THIRD-PARTY-NOTICES.txt
   echo 'ok      the release is whole'
 }
 
