@@ -48,17 +48,19 @@ final class BusPort {
     EventBusOptions options = new EventBusOptions();
     try {
       tls.applyTo(options, running);
-      NetServer server = (NetServer) partOf(bus, "server");
-      NetClient client = (NetClient) partOf(bus, "client");
-      return Future.all(
-          server.updateSSLOptions(new NetServerOptions(options.toJson()).getSslOptions()),
-          client.updateSSLOptions(
-              new NetClientOptions(options.toJson())
-                  .setHostnameVerificationAlgorithm("")
-                  .getSslOptions()));
+      return update((NetServer) partOf(bus, "server"), (NetClient) partOf(bus, "client"), options);
     } catch (ReflectiveOperationException | StreamException e) {
       return Future.failedFuture(e);
     }
+  }
+
+  /** A client takes any options unchecked, so it gets only those that the server has taken. */
+  static Future<?> update(NetServer server, NetClient client, EventBusOptions options) {
+    NetClientOptions outgoing =
+        new NetClientOptions(options.toJson()).setHostnameVerificationAlgorithm("");
+    return server
+        .updateSSLOptions(new NetServerOptions(options.toJson()).getSslOptions())
+        .compose(updated -> client.updateSSLOptions(outgoing.getSslOptions()));
   }
 
   /**

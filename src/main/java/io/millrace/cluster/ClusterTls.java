@@ -5,20 +5,19 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PemKeyPair;
 import io.millrace.model.StreamException;
-import io.millrace.model.UserText;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.tls.TlsEngine;
+import io.millrace.tls.TlsFiles;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -45,23 +44,28 @@ public final class ClusterTls {
    *     certificate is another node's or another key's
    */
   public static Optional<ClusterTls> of(SettingValues settings) {
-    String all =
-        settings.get(ClusterSettings.CLUSTER_TLS_CERTIFICATE)
-            + settings.get(ClusterSettings.CLUSTER_TLS_KEY)
-            + settings.get(ClusterSettings.CLUSTER_TLS_CA);
-    if (all.isEmpty()) {
+    List<Setting<String>> files =
+        List.of(
+            ClusterSettings.CLUSTER_TLS_CERTIFICATE,
+            ClusterSettings.CLUSTER_TLS_KEY,
+            ClusterSettings.CLUSTER_TLS_CA);
+    List<Setting<String>> unset =
+        files.stream().filter(file -> settings.get(file).isEmpty()).toList();
+    if (unset.equals(files)) {
       return Optional.empty();
+    } else if (!unset.isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          unset.get(0)
+              + " is not set, expected a PEM file; the three cluster.tls.* files are given"
+              + " together or not at all");
     }
     ClusterTls tls =
         new ClusterTls(
             settings,
-            new PemKeyPair(
-                    read(settings, ClusterSettings.CLUSTER_TLS_CERTIFICATE, "CERTIFICATE"),
-                    read(settings, ClusterSettings.CLUSTER_TLS_KEY, "PRIVATE KEY"))
-                .checked(
-                    ClusterSettings.CLUSTER_TLS_CERTIFICATE.name(),
-                    ClusterSettings.CLUSTER_TLS_KEY.name()),
-            read(settings, ClusterSettings.CLUSTER_TLS_CA, "CERTIFICATE"));
+            TlsFiles.keyPair(
+                settings, ClusterSettings.CLUSTER_TLS_CERTIFICATE, ClusterSettings.CLUSTER_TLS_KEY),
+            TlsFiles.authorities(settings, ClusterSettings.CLUSTER_TLS_CA));
     int nodeId = settings.get(ServerSettings.NODE_ID);
     String name = PeerName.of(tls.ownCertificate()).orElse("");
     if (nodeId < 0 || !name.equals(Integer.toString(nodeId))) {
@@ -93,31 +97,6 @@ public final class ClusterTls {
         own.certificates(),
         ClusterSettings.CLUSTER_TLS_CA.name(),
         authority);
-  }
-
-  private static String read(SettingValues settings, Setting<String> file, String content) {
-    String path = settings.get(file);
-    try {
-      String pem = UserText.pem(Path.of(path));
-      if (pem.contains(content + "-----")) {
-        return pem;
-      }
-    } catch (IOException | IllegalArgumentException e) {
-      throw unreadable(file, path, content, e);
-    }
-    throw unreadable(file, path, content, null);
-  }
-
-  private static StreamException unreadable(
-      Setting<String> file, String path, String content, @Nullable Exception cause) {
-    String text =
-        String.format(
-            "%s is '%s', expected a PEM file with a %s; the three cluster.tls.* files are given"
-                + " together or not at all",
-            file, path, content);
-    return cause == null
-        ? new StreamException(ErrorCode.INVALID_CONFIG, text)
-        : new StreamException(ErrorCode.INVALID_CONFIG, text, cause);
   }
 
   /** The engine for these files, if the node starts with them. */

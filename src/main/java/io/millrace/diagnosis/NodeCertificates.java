@@ -221,8 +221,8 @@ public final class NodeCertificates {
             .sorted()
             .map(reason -> new Evidence("error", Refusals.printable(reason)))
             .toList(),
-        "Copy each certificate together with its key, and let the node's user read both. No restart"
-            + " is needed.",
+        "Correct the file that the error names. Copy each certificate together with its key, and let"
+            + " the node's user read both. No restart is needed.",
         "",
         List.of(Resource.CLUSTER));
   }

@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The renewal of a listener's certificates: it reads the files again every 10 s, since mounted
- * secrets are links that change, and uses new contents for new connections. Contents that do not
- * fit together are not used, and are logged once.
+ * secrets are links that change, and uses new contents for new connections. Contents that cannot be
+ * used change nothing. They are logged once, and reported until they are replaced.
  *
  * <p>The TLS context is replaced, and not only the keys in it, so that clients of an authority that
  * is no longer trusted cannot resume their old TLS sessions.
  *
- * <p>Threading: {@link #check} blocks; one call at a time.
+ * <p>Threading: {@link #check} blocks; one call at a time. An update completes on any thread.
  *
  * @param <T> what is read: certificates and keys
  */
@@ -44,15 +44,15 @@ public final class CertificateReload<T> {
   private final Function<T, Future<?>> use;
   private final Consumer<T> onUse;
   private final NodeCertificates ofNode;
-  private T current;
-  private String problem = "";
+  private volatile T current;
+  private volatile String problem = "";
 
   /**
    * Reads the files.
    *
    * @param listener its title, for the log
    * @param files reads them; throws StreamException if they cannot be used
-   * @param use has new connections get what was read
+   * @param use has new connections get what was read; changes nothing if it fails
    * @param onUse is told what they get, at first and after each change
    * @param ofNode is told of files that stay unusable
    */
@@ -79,7 +79,6 @@ public final class CertificateReload<T> {
    */
   public static CertificateReload<ServerSSLOptions> of(
       SettingValues settings,
-      Listener listener,
       String title,
       List<? extends ListenerVerticle> addresses,
       Metrics metrics,
@@ -87,13 +86,13 @@ public final class CertificateReload<T> {
     CertificateMeters meters = new CertificateMeters(metrics, title, ofNode, TimeSource.SYSTEM);
     String setting = ListenerSettings.TLS_CERTIFICATE_FILE.name();
     CertificateExpiry expiry = new CertificateExpiry(setting, TimeSource.SYSTEM);
-    TlsEngine engine = ListenerTls.engine(settings, listener.tlsEnable());
+    TlsEngine engine = ListenerTls.engine(settings);
     return new CertificateReload<>(
         title,
         () -> {
           NetServerOptions options = new NetServerOptions();
-          ListenerTls.apply(settings, listener.tlsEnable(), engine, options);
-          expiry.check(ListenerTls.keyPair(settings, listener.tlsEnable()).certificate(setting));
+          ListenerTls.apply(settings, engine, options);
+          expiry.check(ListenerTls.keyPair(settings).certificate(setting));
           return options.getSslOptions();
         },
         read -> Future.all(addresses.stream().map(address -> address.updateTls(read)).toList()),
@@ -142,19 +141,30 @@ public final class CertificateReload<T> {
       keep(String.valueOf(e.getMessage()));
       return;
     }
-    problem = "";
-    ofNode.onUnusable(listener, problem);
     if (read.equals(current)) {
+      onUsable();
       return;
     }
-    current = read;
     use.apply(read)
         .onSuccess(
             updated -> {
+              current = read;
+              onUsable();
               onUse.accept(read);
               LOG.info("new connections get new certificates: listener={}", listener);
             })
-        .onFailure(cause -> LOG.warn("cannot use new certificates: {}", listener, cause));
+        .onFailure(cause -> keep(refusal(cause)));
+  }
+
+  private String refusal(Throwable cause) {
+    return cause instanceof StreamException
+        ? String.valueOf(cause.getMessage())
+        : "the TLS files of the %s port are refused: %s".formatted(listener, cause);
+  }
+
+  private void onUsable() {
+    problem = "";
+    ofNode.onUnusable(listener, problem);
   }
 
   private void keep(String reason) {

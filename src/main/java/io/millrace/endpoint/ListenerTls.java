@@ -5,19 +5,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PemKeyPair;
 import io.millrace.model.StreamException;
-import io.millrace.model.UserText;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ListenerSettings.TlsClientAuth;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.tls.TlsEngine;
+import io.millrace.tls.TlsFiles;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,15 +41,14 @@ public final class ListenerTls {
   public static void apply(
       SettingValues settings, Setting<Boolean> enable, NetServerOptions options) {
     if (settings.get(enable)) {
-      apply(settings, enable, engine(settings, enable), options);
+      apply(settings, engine(settings), options);
     }
   }
 
   /** Enables TLS with an engine that was chosen before. */
-  static void apply(
-      SettingValues settings, Setting<Boolean> enable, TlsEngine engine, NetServerOptions options) {
-    PemKeyPair own = keyPair(settings, enable);
-    String authorities = authorities(settings, enable);
+  static void apply(SettingValues settings, TlsEngine engine, NetServerOptions options) {
+    PemKeyPair own = keyPair(settings);
+    String authorities = authorities(settings);
     options
         .setSsl(true)
         .setKeyCertOptions(optionsOf(own))
@@ -61,7 +58,7 @@ public final class ListenerTls {
     Setting<String> certificate = ListenerSettings.TLS_SNI_CERTIFICATE_FILE;
     Setting<String> key = ListenerSettings.TLS_SNI_KEY_FILE;
     if (!settings.get(certificate).isEmpty() || !settings.get(key).isEmpty()) {
-      PemKeyPair second = keyPair(settings, certificate, key, enable);
+      PemKeyPair second = TlsFiles.keyPair(settings, certificate, key);
       options
           .setSni(true)
           .setKeyCertOptions(new SniCertificates(optionsOf(own), optionsOf(second)));
@@ -77,32 +74,21 @@ public final class ListenerTls {
   }
 
   /** Chooses the engine for the files as they are now; throws as {@link #apply}. */
-  public static TlsEngine engine(SettingValues settings, Setting<Boolean> enable) {
-    return TlsEngine.choose(settings, authorities(settings, enable));
+  public static TlsEngine engine(SettingValues settings) {
+    return TlsEngine.choose(settings, authorities(settings));
   }
 
   /** The authorities of clients' certificates; empty if clients are asked for none. */
-  private static String authorities(SettingValues settings, Setting<Boolean> enable) {
+  private static String authorities(SettingValues settings) {
     return settings.get(ListenerSettings.TLS_CLIENT_AUTH) == TlsClientAuth.NONE
         ? ""
-        : pem(settings, ListenerSettings.TLS_CLIENT_CA_FILE, "CERTIFICATE", enable);
+        : TlsFiles.authorities(settings, ListenerSettings.TLS_CLIENT_CA_FILE);
   }
 
   /** Reads the listeners' certificates and key; throws as {@link #apply}. */
-  static PemKeyPair keyPair(SettingValues settings, Setting<Boolean> enable) {
-    return keyPair(
-        settings, ListenerSettings.TLS_CERTIFICATE_FILE, ListenerSettings.TLS_KEY_FILE, enable);
-  }
-
-  private static PemKeyPair keyPair(
-      SettingValues settings,
-      Setting<String> certificate,
-      Setting<String> key,
-      Setting<Boolean> enable) {
-    return new PemKeyPair(
-            pem(settings, certificate, "CERTIFICATE", enable),
-            pem(settings, key, "PRIVATE KEY", enable))
-        .checked(certificate.name(), key.name());
+  static PemKeyPair keyPair(SettingValues settings) {
+    return TlsFiles.keyPair(
+        settings, ListenerSettings.TLS_CERTIFICATE_FILE, ListenerSettings.TLS_KEY_FILE);
   }
 
   private static PemKeyCertOptions optionsOf(PemKeyPair pair) {
@@ -115,7 +101,12 @@ public final class ListenerTls {
     return Buffer.buffer(pem.getBytes(ISO_8859_1));
   }
 
-  private static Set<String> protocols(SettingValues settings) {
+  /**
+   * The enabled versions of TLS.
+   *
+   * @throws StreamException INVALID_CONFIG if there is none, or one is not known
+   */
+  public static Set<String> protocols(SettingValues settings) {
     Set<String> protocols = new LinkedHashSet<>(settings.get(ListenerSettings.TLS_PROTOCOLS));
     if (protocols.isEmpty() || !KNOWN_PROTOCOLS.containsAll(protocols)) {
       throw new StreamException(
@@ -127,33 +118,5 @@ public final class ListenerTls {
               + String.join(", ", KNOWN_PROTOCOLS));
     }
     return protocols;
-  }
-
-  private static String pem(
-      SettingValues settings, Setting<String> file, String content, Setting<Boolean> enable) {
-    String path = settings.get(file);
-    if (path.isEmpty()) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          file + " is not set, and " + enable + "=true needs a PEM file with a " + content);
-    }
-    String text;
-    try {
-      text = UserText.pem(Path.of(path));
-    } catch (IOException | IllegalArgumentException e) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG, file + " is '" + path + "', which cannot be read", e);
-    }
-    if (!text.contains(" " + content + "-----")) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          file
-              + " is '"
-              + path
-              + "', which is not a PEM file of the expected kind: it has no line '-----BEGIN "
-              + content
-              + "-----'");
-    }
-    return text;
   }
 }

@@ -139,8 +139,7 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
     if (settings.get(listener.tlsEnable())) {
       hosts.forEach(this::prepareTls);
       certificateTimer =
-          CertificateReload.of(
-                  settings, listener, name(), addresses, loops.metrics(), loops.certificates())
+          CertificateReload.of(settings, name(), addresses, loops.metrics(), loops.certificates())
               .start(loops.vertx());
     }
   }

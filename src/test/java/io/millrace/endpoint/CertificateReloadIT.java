@@ -76,7 +76,6 @@ class CertificateReloadIT {
       CertificateReload<?> reload =
           CertificateReload.of(
               server.settings,
-              Listener.HTTP,
               "http",
               List.of(server.deployed),
               metrics,

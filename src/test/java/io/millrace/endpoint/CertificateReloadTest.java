@@ -11,6 +11,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.testing.TestImage;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -56,5 +57,29 @@ class CertificateReloadTest {
     files = "new";
     reload.check();
     assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void shouldReportFilesThatThePortRefusesUntilTheFormerOnesAreBack() {
+    // given
+    List<String> used = new ArrayList<>();
+    CertificateReload<String> reload =
+        new CertificateReload<>(
+            "bus", this::read, read -> Future.failedFuture("bad chain"), used::add, ofNode);
+    files = "new";
+
+    // when
+    reload.check();
+    reload.check();
+
+    // then
+    assertThat(problems())
+        .singleElement()
+        .satisfies(
+            problem -> assertThat(problem.evidence().toString()).contains("bus", "bad chain"));
+    files = "old";
+    reload.check();
+    assertThat(problems()).isEmpty();
+    assertThat(used).containsExactly("old");
   }
 }

@@ -46,14 +46,11 @@ class ListenerTlsTest {
   @CsvSource({
     "client, server, sec1, does not belong to the first certificate",
     "server, rsa, pkcs1, does not belong to the first certificate",
-    "server, server, encrypted, the key in tls.key.file is encrypted",
+    "server, server, encrypted, encrypted.pem' is encrypted",
     "ed25519, ed25519, key, expected RSA or EC"
   })
   void shouldSayWhyAKeyCannotBeUsed(String certificate, String owner, String form, String reason) {
-    assertThatThrownBy(
-            () ->
-                ListenerTls.keyPair(
-                    settings(certificate, owner, form), ListenerSettings.HTTP_TLS_ENABLE))
+    assertThatThrownBy(() -> ListenerTls.keyPair(settings(certificate, owner, form)))
         .hasMessageContaining(reason);
   }
 
@@ -74,15 +71,15 @@ class ListenerTlsTest {
 
     // when // then
     assertThatThrownBy(() -> ClusterTls.of(settings))
-        .hasMessageContaining("cluster.tls.key does not belong");
+        .hasMessageContaining(
+            "cluster.tls.key '%s' does not belong", TestTls.pem("server", "sec1"));
   }
 
   @Test
   void shouldWarnOnceBeforeAndOnceAfterTheCertificateHasExpired() {
     // given
     X509Certificate certificate =
-        ListenerTls.keyPair(settings("server", "server", "key"), ListenerSettings.HTTP_TLS_ENABLE)
-            .certificate("");
+        ListenerTls.keyPair(settings("server", "server", "key")).certificate("");
     ManualTime time = new ManualTime();
     long endMs = certificate.getNotAfter().getTime();
     long tenthMs = (endMs - certificate.getNotBefore().getTime()) / 10;

@@ -171,7 +171,7 @@ class TlsEngineIT {
   @Test
   void shouldRefuseRenewedCertificatesThatNeedTheOtherEngine() throws IOException {
     // given
-    TlsEngine running = ListenerTls.engine(settings("ca"), ListenerSettings.TCP_TLS_ENABLE);
+    TlsEngine running = ListenerTls.engine(settings("ca"));
     String renewed = Files.readString(Path.of(TestTls.pem("p521", "cert")));
 
     // when // then
