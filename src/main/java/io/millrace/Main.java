@@ -4,6 +4,7 @@ import io.millrace.cli.MillraceCommand;
 import io.millrace.cli.WindowsArguments;
 import io.millrace.server.CompilerDirectives;
 import io.millrace.server.Server;
+import io.millrace.server.StartChecks;
 import io.millrace.server.Training;
 import java.nio.file.Path;
 
@@ -26,7 +27,7 @@ public final class Main {
       if (arguments.length > 0 && arguments[0].equals("serve")) {
         CompilerDirectives.add();
       }
-      System.exit(MillraceCommand.run(Server::start, Server::readSettings, arguments));
+      System.exit(MillraceCommand.run(Server::start, new StartChecks(), arguments));
     }
   }
 }

@@ -128,6 +128,12 @@ final class ClusterSetupCommand extends Subcommand implements Callable<Integer> 
               + ": "
               + decided(given));
     }
+    for (String name : NodeSettings.relativePaths(given)) {
+      warn(
+          ("%s is '%s', which each node looks for in its working directory, not in its folder; write"
+                  + " an absolute path, or begin it with %s/")
+              .formatted(name, given.get(name), BrokerSettings.CONFIG_DIR));
+    }
     if (old.isPresent() && config == null) {
       warn(
           "without --config, the adopted node gets none of its former settings, and a shorter"
@@ -158,6 +164,7 @@ final class ClusterSetupCommand extends Subcommand implements Callable<Integer> 
               directory,
               Instant.ofEpochMilli(TimeSource.SYSTEM.wallClockMs()),
               file -> reader.read(Optional.of(file), List.of()),
+              reader,
               this::show));
     } catch (FileSystemException e) {
       throw new StreamException(

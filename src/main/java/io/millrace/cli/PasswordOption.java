@@ -5,6 +5,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.UserText;
 import java.io.Console;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -27,7 +28,15 @@ final class PasswordOption {
               + ", or else a prompt).")
   private @Nullable Path file;
 
-  String read() {
+  /** Returns the password, and prints a warning if it is probably not the intended one. */
+  String read(PrintWriter err) {
+    String password = given();
+    UserText.passwordWarning(password, file == null ? "that was given" : "in " + file)
+        .ifPresent(warning -> err.println("warning: " + warning));
+    return password;
+  }
+
+  private String given() {
     if (file != null) {
       try {
         return UserText.password(file);

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.setup.StartCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +9,7 @@ import java.util.Optional;
 /**
  * A reader of a broker's settings, which {@code Main} provides as it does a {@link ServerStarter}.
  */
-@FunctionalInterface
-public interface SettingsReader {
+public interface SettingsReader extends StartCheck {
   /**
    * Returns the given values by their own names, also those that were given by Kafka's names. Each
    * is valid by itself.

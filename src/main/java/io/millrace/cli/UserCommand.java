@@ -60,7 +60,7 @@ final class UserCommand extends CommandGroup {
       @Mixin PasswordOption password,
       @Parameters(paramLabel = "USER", description = "The user's name.") String user)
       throws InterruptedException {
-    String secret = password.read();
+    String secret = password.read(err());
     AdminSession.ask(client, admin -> admin.storeUser(user, secret, true));
     print("created: " + user);
   }
@@ -71,7 +71,7 @@ final class UserCommand extends CommandGroup {
       @Mixin PasswordOption password,
       @Parameters(paramLabel = "USER", description = "The user's name.") String user)
       throws InterruptedException {
-    String secret = password.read();
+    String secret = password.read(err());
     try (AdminSession session = new AdminSession(client)) {
       // Before the change, which can revoke this client's authentication.
       List<String> warnings =

@@ -15,6 +15,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Properties;
 
 /**
@@ -52,6 +53,19 @@ public final class UserText {
   /** The password in a file, which is its first line; empty if it has none. */
   public static String password(Path file) throws IOException {
     return read(file).lines().findFirst().orElse("");
+  }
+
+  /**
+   * The warning about a password with white space at either end, which an editor does not show.
+   *
+   * @param origin follows "the password" in the sentence, such as "in FILE"
+   */
+  public static Optional<String> passwordWarning(String password, String origin) {
+    return password.equals(password.strip())
+        ? Optional.empty()
+        : Optional.of(
+            "the password %s begins or ends with white space, which is part of it"
+                .formatted(origin));
   }
 
   /** The text of a file that may also be in Latin-1, as Kafka's tools read their files. */

@@ -4,6 +4,8 @@ import io.millrace.cluster.ClusterConfig;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.UserText;
+import io.millrace.model.access.User;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ServerSettings;
@@ -233,6 +235,10 @@ record Configuration(
         problems.addAll(new ImagePorts(given).remedies());
       }
       ListedUsers users = ListedUsers.of(passwords, settings, problems);
+      users
+          .administratorsPassword()
+          .flatMap(password -> UserText.passwordWarning(password, "of " + User.ADMIN))
+          .ifPresent(given::warn);
       requireNoProblems();
       return new Configuration(settings, given.origins(), given.warnings(), users);
     }

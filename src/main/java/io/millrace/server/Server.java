@@ -262,11 +262,6 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         loops.metrics());
   }
 
-  /** Reads settings without starting a broker, as {@link io.millrace.cli.SettingsReader} says. */
-  public static Map<String, String> readSettings(Optional<Path> configFile, List<String> flags) {
-    return Configuration.given(configFile, flags);
-  }
-
   /**
    * Starts a broker, which reports that it is ready after {@link #toReady}. From then on SIGTERM
    * stops it cleanly and ends the process with code 0.

@@ -4,6 +4,7 @@ import io.millrace.access.login.CertificatePrincipals;
 import io.millrace.access.login.TokenNames;
 import io.millrace.cluster.ClusterConfig;
 import io.millrace.endpoint.Listener;
+import io.millrace.endpoint.ListenerTls;
 import io.millrace.endpoint.http.AllowedNames;
 import io.millrace.endpoint.http.TrustedProxies;
 import io.millrace.model.StreamException;
@@ -39,9 +40,15 @@ final class SettingsCheck {
 
   /** A sentence for each contradiction; empty if the broker may start. */
   static List<String> problems(SettingValues settings) {
+    List<String> problems = outsideCluster(settings);
+    cluster(settings, problems);
+    return problems;
+  }
+
+  /** The same without the cluster's addresses and files, which only the node itself can check. */
+  static List<String> outsideCluster(SettingValues settings) {
     List<String> problems = new ArrayList<>();
     read(() -> listeners(settings, problems), problems);
-    cluster(settings, problems);
     objectStore(settings, problems);
     if (settings.get(ServerSettings.DATA_DIR).isBlank()) {
       problems.add("data.dir is empty; name the directory that this node keeps its data in");
@@ -89,7 +96,8 @@ final class SettingsCheck {
             .anyMatch(each -> isListening(settings, each) && settings.get(each.tlsEnable()));
   }
 
-  private static void read(Runnable reading, List<String> problems) {
+  /** Runs a reader, and adds its refusal to the problems. */
+  static void read(Runnable reading, List<String> problems) {
     try {
       reading.run();
     } catch (StreamException e) {
@@ -239,6 +247,16 @@ final class SettingsCheck {
     required(settings, ListenerSettings.TLS_KEY_FILE, "TLS is enabled", problems);
     if (asksForCertificates(settings)) {
       required(settings, ListenerSettings.TLS_CLIENT_CA_FILE, clientAuth(settings), problems);
+    }
+    if (hasTls(settings)) {
+      read(() -> ListenerTls.protocols(settings), problems);
+      Setting<String> certificate = ListenerSettings.TLS_SNI_CERTIFICATE_FILE;
+      Setting<String> key = ListenerSettings.TLS_SNI_KEY_FILE;
+      if (!settings.get(certificate).isEmpty()) {
+        required(settings, key, certificate + " is set", problems);
+      } else if (!settings.get(key).isEmpty()) {
+        required(settings, certificate, key + " is set", problems);
+      }
     }
   }
 

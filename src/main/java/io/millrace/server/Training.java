@@ -171,7 +171,7 @@ public final class Training {
   }
 
   private static void command(ServerStarter starter, List<String> words) {
-    int code = MillraceCommand.run(starter, Server::readSettings, words.toArray(String[]::new));
+    int code = MillraceCommand.run(starter, new StartChecks(), words.toArray(String[]::new));
     if (code != 0) {
       throw new IllegalStateException(words + " exited with " + code);
     }

@@ -2,7 +2,7 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.Server;
+import io.millrace.server.StartChecks;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -26,7 +26,7 @@ public final class TerminalRun {
         (file, flags) -> {
           throw new AssertionError("no broker is to start");
         },
-        Server::readSettings,
+        new StartChecks(),
         words);
   }
 

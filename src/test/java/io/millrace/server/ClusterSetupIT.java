@@ -246,7 +246,12 @@ final class ClusterSetupIT {
     // given
     Map<String, String> before = contents();
     ClusterSetup late =
-        new ClusterSetup(out, Instant.parse("2200-01-01T00:00:00Z"), file -> Map.of(), line -> {});
+        new ClusterSetup(
+            out,
+            Instant.parse("2200-01-01T00:00:00Z"),
+            file -> Map.of(),
+            new StartChecks(),
+            line -> {});
 
     // when // then
     assertThatThrownBy(

@@ -20,6 +20,8 @@ import java.util.Optional;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationTest {
   @TempDir Path directory;
@@ -45,6 +47,24 @@ class ConfigurationTest {
         .containsEntry("num.partitions", file + ":3")
         .hasSize(3);
     assertThat(configuration.warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'secret ', 1", "'\tsecret', 1", "two words, 0"})
+  void shouldWarnOfWhiteSpaceAroundThePassword(String password, int warnings) throws IOException {
+    // given
+    Path file = Files.writeString(directory.resolve("password"), password + "\r\n");
+
+    // when
+    Configuration configuration =
+        Configuration.load(
+            Optional.empty(), Map.of(), List.of("security.admin.password.file=" + file));
+
+    // then
+    assertThat(configuration.users().administratorsPassword()).contains(password);
+    assertThat(configuration.warnings())
+        .filteredOn(warning -> warning.contains("white space"))
+        .hasSize(warnings);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.millrace.cli.apply;
 
 import io.millrace.client.Admin;
 import io.millrace.client.UserDetails;
+import io.millrace.model.UserText;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.User;
 import java.util.HashMap;
@@ -62,6 +63,10 @@ final class UsersSection implements Section {
 
   @Override
   public void plan(Cluster cluster, Plan plan) {
+    new TreeMap<>(passwords)
+        .forEach(
+            (user, password) ->
+                UserText.passwordWarning(password, "of " + user).ifPresent(plan::warn));
     Admin admin = cluster.admin();
     Map<String, UserDetails> present =
         admin.listUsers().await().stream()

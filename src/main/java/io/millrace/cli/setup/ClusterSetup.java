@@ -32,6 +32,7 @@ public final class ClusterSetup {
   private final Path root;
   private final Instant now;
   private final Consumer<String> report;
+  private final FolderCheck check;
   private final FolderChanges folders;
 
   /**
@@ -39,11 +40,16 @@ public final class ClusterSetup {
    * @param report gets the lines for the user
    */
   public ClusterSetup(
-      Path root, Instant now, Function<Path, Map<String, String>> reader, Consumer<String> report) {
+      Path root,
+      Instant now,
+      Function<Path, Map<String, String>> reader,
+      StartCheck start,
+      Consumer<String> report) {
     this.root = root;
     this.now = now;
     this.report = report;
-    this.folders = new FolderChanges(root, reader, report);
+    this.check = new FolderCheck(root, start);
+    this.folders = new FolderChanges(root, reader, check, report);
   }
 
   /**
@@ -59,8 +65,8 @@ public final class ClusterSetup {
     }
     SetupChange change = before.withoutRepeated(given);
     SetupPlan plan = before.with(change);
-    List<PlannedNode> gone = new ArrayList<>(before.nodes());
-    gone.removeAll(plan.nodes());
+    List<PlannedNode> gone =
+        before.nodes().stream().filter(node -> change.removed().contains(node.id())).toList();
     List<PlannedNode> restarted = folders.apply(before, plan, change.names());
     if (!gone.isEmpty()) {
       new ClientFiles(root, before, plan, report)
@@ -68,6 +74,7 @@ public final class ClusterSetup {
     }
     SetupFiles.writeSecret(root.resolve(PLAN), plan.toJson());
     folders.reportMissingFiles(plan, restarted);
+    folders.reportProblems(plan);
     reportPublicSecrets(plan);
     for (PlannedNode node : gone) {
       report.accept(
@@ -103,6 +110,16 @@ public final class ClusterSetup {
     }
   }
 
+  /** A run that gives no settings and creates no folder is not refused, so that it can renew. */
+  private void requireStartable(SetupPlan before, SetupPlan plan) {
+    for (PlannedNode node : plan.nodes()) {
+      if (!plan.settings().equals(before.settings())
+          || Files.notExists(folder(node).resolve(NodeSettings.FILE))) {
+        check.requireStartable(plan, node);
+      }
+    }
+  }
+
   /**
    * Writes what the directory lacks, and renews certificates if the request says so.
    *
@@ -115,6 +132,7 @@ public final class ClusterSetup {
       throw noSetup();
     }
     requireNoFormerFolder(before, plan);
+    requireStartable(before, plan);
     boolean isNew =
         Files.notExists(root.resolve(ClientFiles.FOLDER))
             && plan.nodes().stream().allMatch(node -> Files.notExists(folder(node)));
@@ -139,6 +157,7 @@ public final class ClusterSetup {
       }
     }
     folders.reportMissingFiles(plan, created);
+    folders.reportProblems(plan);
     reportUntrusted(plan, listeners);
     reportPublicSecrets(plan);
     if (created.size() < plan.nodes().size() && !plan.settings().equals(before.settings())) {
@@ -204,7 +223,10 @@ public final class ClusterSetup {
     if (isNew && Files.notExists(file)) {
       SetupFiles.writeSecret(file, SetupFiles.newPassword() + "\n");
     }
-    return SetupFiles.read(Authority.existing(file), UserText::password);
+    String password = SetupFiles.read(Authority.existing(file), UserText::password);
+    UserText.passwordWarning(password, "in " + file)
+        .ifPresent(warning -> report.accept("warning: " + warning));
+    return password;
   }
 
   private Path folder(PlannedNode node) {

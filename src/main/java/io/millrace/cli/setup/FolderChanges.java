@@ -24,9 +24,15 @@ import java.util.function.Function;
 final class FolderChanges {
   private final Path root;
   private final Function<Path, Map<String, String>> reader;
+  private final FolderCheck check;
   private final Consumer<String> report;
 
-  FolderChanges(Path root, Function<Path, Map<String, String>> reader, Consumer<String> report) {
+  FolderChanges(
+      Path root,
+      Function<Path, Map<String, String>> reader,
+      FolderCheck check,
+      Consumer<String> report) {
+    this.check = check;
     this.root = root;
     this.reader = reader;
     this.report = report;
@@ -44,6 +50,8 @@ final class FolderChanges {
     Set<String> shortened = new LinkedHashSet<>();
     for (PlannedNode node : plan.nodes()) {
       if (Files.notExists(file(node))) {
+        check.requireNoNewProblem(
+            node, NodeSettings.values(before, node), NodeSettings.values(plan, node));
         notes.add(
             "missing: %s; change the copy on %s by hand".formatted(file(node), node.host().name()));
         continue;
@@ -74,6 +82,7 @@ final class FolderChanges {
       RetentionSettings.shortenedDefaults(earlier, edit.values())
           .forEach(setting -> shortened.add(TopicDefaults.brokerWide(setting)));
       removeSeeds(edit, before, plan, node);
+      check.requireNoNewProblem(node, earlier, edit.values());
       edits.add(edit);
     }
     for (SettingsEdit edit : edits) {
@@ -123,6 +132,28 @@ final class FolderChanges {
       } catch (StreamException e) {
         report.accept("not compared with the new folders: " + e.getMessage());
       }
+    }
+  }
+
+  /** Names what a start would refuse in each folder as it is now. */
+  void reportProblems(SetupPlan plan) {
+    for (PlannedNode node : plan.nodes()) {
+      if (Files.exists(file(node))) {
+        problems(node)
+            .forEach(
+                problem ->
+                    report.accept(
+                        "warning: node %s would not start with its folder: %s"
+                            .formatted(node.id(), problem)));
+      }
+    }
+  }
+
+  private List<String> problems(PlannedNode node) {
+    try {
+      return check.problems(node, reader.apply(file(node)));
+    } catch (StreamException e) {
+      return String.valueOf(e.getMessage()).lines().toList();
     }
   }
 

@@ -33,7 +33,23 @@ public final class NodeSettings {
               + "|(advertised\\.)?listeners|listener\\.security\\.protocol\\.map"
               + "|insecure\\.allow|security\\.(mode|admin\\..*)");
 
+  private static final Pattern PATH_SETTING =
+      Pattern.compile("data\\.dir|link\\.config\\.dir|remote\\.storage\\.url|.*\\.file");
+
+  /** No path, an absolute one of any system, a URL, or a path in the node's folder. */
+  private static final Pattern NOT_RELATIVE =
+      Pattern.compile("|([/\\\\]|\\w+:|" + Pattern.quote(BrokerSettings.CONFIG_DIR) + ").*");
+
   private NodeSettings() {}
+
+  /** The names of the settings that the setup takes, and whose values are relative paths. */
+  public static List<String> relativePaths(Map<String, String> given) {
+    return given.keySet().stream()
+        .filter(name -> PATH_SETTING.matcher(name).matches() && !isDecided(name))
+        .filter(name -> !NOT_RELATIVE.matcher(given.get(name)).matches())
+        .sorted()
+        .toList();
+  }
 
   /** True if the setup takes no value for this setting from its user. */
   public static boolean isDecided(String name) {

@@ -7,7 +7,8 @@ import java.util.Objects;
 /**
  * A node of a setup.
  *
- * @param isFounder true for the nodes of the first run, one of which may create the cluster
+ * @param isFounder true for the nodes of the first run, one of which may create the cluster, and
+ *     for those that have replaced them
  * @param own the settings in which it differs from other nodes: its ports and its data directory
  */
 record PlannedNode(int id, Host host, boolean isFounder, Map<String, String> own) {

@@ -122,9 +122,26 @@ record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings, List<Int
     common.putAll(change.settings());
     common.keySet().removeIf(name -> NodeSettings.isDecided(name) || change.unset().contains(name));
     return new SetupPlan(
-        nodes.stream().filter(node -> !change.removed().contains(node.id())).toList(),
+        remaining(change.removed()),
         common,
         Stream.concat(removed.stream(), change.removed().stream()).distinct().toList());
+  }
+
+  /**
+   * The nodes without these. A founder that loses all other founders would be its own only seed,
+   * and could create a second cluster after the loss of its disk. All nodes then become founders.
+   */
+  private List<PlannedNode> remaining(List<Integer> gone) {
+    List<PlannedNode> left = nodes.stream().filter(node -> !gone.contains(node.id())).toList();
+    return founders(left) == 1 && founders(nodes) > 1
+        ? left.stream()
+            .map(node -> new PlannedNode(node.id(), node.host(), true, node.own()))
+            .toList()
+        : left;
+  }
+
+  private static long founders(List<PlannedNode> nodes) {
+    return nodes.stream().filter(PlannedNode::isFounder).count();
   }
 
   /**

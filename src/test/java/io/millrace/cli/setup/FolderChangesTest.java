@@ -9,11 +9,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Changes of settings, in folders without certificates. */
 final class FolderChangesTest {
@@ -97,6 +100,81 @@ final class FolderChangesTest {
     assertThat(result.out())
         .containsOnlyOnce("deletes records")
         .contains("millrace config unset " + name + " --dry-run");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http.allowed.origins=https://a.example.org/, which no request would match",
+    "http.allowed.hosts=https://a.example.org, which no request would match",
+    "http.trusted.proxies=proxy, expected an IP address",
+    "tls.protocols=TLSv1.1, expected one or more of TLSv1.3",
+    "tls.client.auth=required, tls.client.ca.file is empty",
+    "tls.sni.key.file=/etc/second.key, tls.sni.certificate.file is empty",
+    "remote.storage.url=s3://bucket, names a bucket"
+  })
+  void shouldRefuseWhatAStartWouldRefuse(String setting, String reason) throws IOException {
+    // given
+    String before = Files.readString(first) + Files.readString(out.resolve("setup.json"));
+
+    // when // then
+    setup("--set", setting).assertFailed(1, reason);
+    setup("--set", setting, "c").assertFailed(1, reason);
+    setup("--set", setting, "--renew").assertFailed(1, reason);
+    assertThat(Files.readString(first) + Files.readString(out.resolve("setup.json")))
+        .isEqualTo(before);
+    Path fresh = out.resolve("fresh");
+    TerminalRun.result("cluster", "setup", "--out=" + fresh, "--set", setting, "a")
+        .assertFailed(1, reason);
+    assertThat(fresh).doesNotExist();
+  }
+
+  @Test
+  void shouldReadOnlyTheFilesThatAFolderHas() throws IOException {
+    // given
+    Path broken = Files.writeString(out.resolve("node-2/clients.pem"), "no certificate");
+    String asking = "--set=tls.client.auth=requested";
+
+    // when // then
+    setup(asking, "--set=tls.client.ca.file=${config.dir}/clients.pem")
+        .assertFailed(1, broken + "' cannot be read");
+    assertThat(first).content().doesNotContain("tls.client");
+    CommandResult elsewhere =
+        setup(
+            asking,
+            "--set=tls.client.ca.file=/etc/millrace/clients.pem",
+            "--set=sasl.oauthbearer.issuers.file=/etc/millrace/issuers.yaml");
+    assertThat(elsewhere.err()).isEmpty();
+    assertThat(elsewhere.out()).contains("changed: " + first).doesNotContain("warning");
+  }
+
+  @Test
+  void shouldOnlyWarnOfAProblemThatAFolderHadBefore() throws IOException {
+    // given
+    Files.writeString(first, Files.readString(first) + "http.allowed.origins: https://a.org/\n");
+
+    // when
+    CommandResult result = setup("--set=num.partitions=6");
+
+    // then
+    assertThat(result.out())
+        .contains(
+            "changed: " + first, "node 1 would not start with its folder: http.allowed.origins");
+    assertThat(setup("--set=http.allowed.origins=https://a.org").out()).doesNotContain("warning");
+  }
+
+  @Test
+  void shouldWarnOfRelativePaths() {
+    // when
+    CommandResult result =
+        setup(
+            "--set=remote.storage.url=backup",
+            "--set=link.config.dir=${config.dir}/links",
+            "--set=tls.client.ca.file=C:\\ca.pem");
+
+    // then
+    assertThat(result.err()).hasLineCount(1).contains("remote.storage.url is 'backup', which each");
+    assertThat(NodeSettings.relativePaths(Map.of("data.dir", "millrace-data", "tls.key.file", "k")))
+        .containsExactly("data.dir");
   }
 
   private CommandResult setup(String... arguments) {

@@ -68,6 +68,22 @@ final class SetupPlanTest {
   }
 
   @Test
+  void shouldGiveTheLastFounderAllRemainingNodesAsSeeds() {
+    // given
+    SetupPlan grown = plan("b c d").with(request("a e"));
+
+    // when
+    SetupPlan two = grown.with(new SetupChange(Map.of(), List.of(), List.of(2)));
+    SetupPlan one = two.with(new SetupChange(Map.of(), List.of(), List.of(3)));
+
+    // then
+    assertThat(two.seedsOf(two.nodes().get(0))).map(PlannedNode::id).containsExactly(1, 3);
+    assertThat(one.nodes())
+        .allSatisfy(
+            node -> assertThat(one.seedsOf(node)).map(PlannedNode::id).containsExactly(1, 4, 5));
+  }
+
+  @Test
   void shouldAdoptANodeOnlyInTheFirstRun() {
     // given
     SetupRequest adopting = new SetupRequest(List.of("a", "b"), Map.of(), Optional.of(OLD), false);
