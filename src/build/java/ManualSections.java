@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.commonmark.ext.gfm.tables.TableHead;
 import org.commonmark.ext.gfm.tables.TableRow;
+import org.commonmark.node.Code;
 import org.commonmark.node.FencedCodeBlock;
 import org.commonmark.node.Heading;
 import org.commonmark.node.Node;
@@ -45,12 +46,24 @@ final class ManualSections {
           section.putPOJO("labels", labels.getOrDefault(page.address() + anchor, Set.of()));
           section.putArray("lines");
           section.putArray("keys");
+          section.putArray("code");
+          addCode(heading, section);
         } else if (section != null) {
           addText(block, section);
+          addCode(block, section);
         }
       }
     }
     return JSON.writeValueAsBytes(sections);
+  }
+
+  private static void addCode(Node node, ObjectNode section) {
+    if (node instanceof Code code && code.getLiteral().matches("[a-z]+")) {
+      section.withArray("code").add(code.getLiteral());
+    }
+    for (Node child = node.getFirstChild(); child != null; child = child.getNext()) {
+      addCode(child, section);
+    }
   }
 
   private static void addText(Node node, ObjectNode section) {

@@ -10,6 +10,7 @@
  * @property {string[]} labels the texts of the links to it, which often have the words of users
  * @property {string[]} lines its paragraphs, code blocks and table rows
  * @property {string[]} keys the first cell of each table row, such as a setting or an error code
+ * @property {string[]} code the single words that it has in code font
  */
 
 importScripts('lunr.js');
@@ -24,11 +25,13 @@ const EXCERPT_LENGTH = 150;
 
 /** Stems that mean the same. The stemmer makes "ad" of "adding", and "tl" of "TLS". */
 const SYNONYMS = new Map([['broker', 'node'], ['messag', 'record'], ['ssl', 'tl'], ['config', 'configur'], ['k8', 'kubernet'], ['ad', 'add'],
-  ['increas', 'add']]);
+  ['increas', 'add'], ['claus', 'condit']]);
 /** Verbs with which users begin a task, and which say nothing of its subject. */
 const TASK = /^\s*(how (to|do i) )?(enable|configure|set ?up|turn on|use)\s+(?=\S)/i;
 /** A word, or a name of several words such as retention.ms or DISK_FULL. */
 const NAME = /[\p{L}\p{N}]+(?:[._]+[\p{L}\p{N}]+)*/gu;
+/** An option of a command. */
+const OPTION = /(?<=--)[a-z]+(?![\w-])/g;
 /** An exception of Kafka's Java client, as a stack trace has it. */
 const EXCEPTION = /(?:[a-z]+\.)*([A-Z]\w+)Exception\b/g;
 /** The weights of pages that fewer readers look for than for a guide. The first match counts. */
@@ -64,6 +67,28 @@ const wordsOf = (text) => namesOf(text).flatMap((name) => name.split(/[._]+/)).m
  */
 const termsOf = (text) => [...wordsOf(text), ...namesOf(text).filter((name) => /[._]/.test(name))];
 
+/**
+ * The terms of the stop words among these. They are for the names of commands, options and parameters, such as why, --from and where.
+ * @param {string[]} words in lower case
+ */
+const keywordsOf = (words) => words.filter((word) => !stem(word)).map((word) => `\`${word}`);
+
+/**
+ * The terms of each field of a section. A stop word counts only if the section uses it as a name.
+ * @param {Section} section
+ */
+function fieldsOf({heading, labels, page, keys, lines, code}) {
+  const text = lines.join(' ');
+  const keywords = keywordsOf([...code, ...text.match(OPTION) ?? [], ...heading.startsWith('millrace ') ? heading.split(' ') : []]);
+  return {
+    heading: [...termsOf(heading), ...keywordsOf(namesOf(heading)).filter((term) => keywords.includes(term))],
+    labels: termsOf(labels.join(' ')),
+    page: termsOf(page),
+    keys: termsOf(keys.join(' ')),
+    text: [...termsOf(text), ...keywords],
+  };
+}
+
 /** @param {Section[]} sections */
 function indexOf(sections) {
   const builder = new library.Builder();
@@ -74,9 +99,9 @@ function indexOf(sections) {
   builder.field('text');
   // A long table answers as well as a short one.
   builder.b(0.25);
-  sections.forEach(({address, heading, labels, page, keys, lines}, id) => builder.add(
-    {id, heading: termsOf(heading), labels: termsOf(labels.join(' ')), page: termsOf(page), keys: termsOf(keys.join(' ')), text: termsOf(lines.join(' '))},
-    {boost: [...WEIGHTS].find(([pages]) => pages.test(address))?.[1] ?? 1}));
+  sections.forEach((section, id) => builder.add(
+    {id, ...fieldsOf(section)},
+    {boost: [...WEIGHTS].find(([pages]) => pages.test(section.address))?.[1] ?? 1}));
   return builder.build();
 }
 
@@ -87,6 +112,7 @@ function indexOf(sections) {
  * @returns {string[]}
  */
 function expand(index, term) {
+  if (term.startsWith('`')) return term in index.invertedIndex ? [term] : [];
   const longer = [...term].length > 1 ? [{term: `${term}*`}] : [];
   const similar = term.length > 3 && term.length < 30 ? [{term, editDistance: term.length > 7 ? 2 : 1}] : [];
   for (const clause of [{term}, ...longer, ...similar]) {
@@ -116,6 +142,7 @@ function phraseFactor({heading, labels, keys, lines}, query) {
   const has = (/** @type {string} */ text) => ` ${wordsOf(text).join(' ')} `.includes(` ${words.join(' ')} `);
   const is = (/** @type {string} */ text) => wordsOf(text).sort().join() === [...words].sort().join();
   if (heading.toLowerCase() === query.trim().toLowerCase()) return 5;
+  if (!words.length) return 1;
   if (is(heading) || (words.length > 1 && keys.some(is))) return 4;
   if (words.length < 2) return 1;
   if ([heading, ...labels, ...keys].some(has)) return 2.5;
@@ -129,7 +156,7 @@ function phraseFactor({heading, labels, keys, lines}, query) {
  * @returns {string[]} pieces of text, of which every second one matches
  */
 function excerptOf({lines}, terms) {
-  const count = (/** @type {string} */ text) => new Set(termsOf(text).filter((term) => terms.has(term))).size;
+  const count = (/** @type {string} */ text) => new Set([...termsOf(text), ...keywordsOf(namesOf(text))].filter((term) => terms.has(term))).size;
   const line = lines.reduce((best, each) => (count(each) > count(best) ? each : best), lines[0] ?? '');
   const names = [...line.matchAll(NAME)].filter(([name]) => count(name) > 0);
   const first = names.reduce((best, each) => (count(each[0]) > count(best[0]) ? each : best), names[0])?.index ?? 0;
@@ -150,7 +177,10 @@ function excerptOf({lines}, terms) {
  * @param {string} query
  */
 function search(sections, index, query) {
-  const wanted = [...new Set(termsOf(query))].slice(0, MAX_TERMS).map((term) => expand(index, term));
+  // Among other words, a stop word is a name only if it is written as an option.
+  const names = namesOf(query).filter((name) => name !== 'millrace');
+  const keywords = keywordsOf(names.length === 1 ? names : query.toLowerCase().match(OPTION) ?? []);
+  const wanted = [...new Set([...termsOf(query), ...keywords])].slice(0, MAX_TERMS).map((term) => expand(index, term));
   const terms = new Set(wanted.flat());
   if (!terms.size) return [];
   /** @type {{ref: string, score: number, matchData: {metadata: object}}[]} */

@@ -606,6 +606,7 @@ new Promise((done) => {
                         List.of("operate/running-a-cluster.html#managing-topics"),
                     "change port", List.of("operate/installing.html#ports-and-remote-clients"))))
         .isEmpty();
+    assertThat(search.misses(ManualSearch.STOP_WORDS)).isEmpty();
   }
 
   @Test

@@ -16,6 +16,19 @@ import java.util.regex.Pattern;
 /** The manual's search worker in a browser that shows the manual's index, and queries for it. */
 record ManualSearch(BrowserPage page) {
   private static final int FIRST_RESULTS = 3;
+  private static final List<String> FROM =
+      List.of(
+          "reference/commands.html#millrace-consume", "operate/splitting-topics.html#an-example");
+
+  /** Queries with a stop word, which is a name in all but the last, with their sections. */
+  static final Map<String, List<String>> STOP_WORDS =
+      Map.of(
+          "why", List.of("reference/commands.html#millrace-why"),
+          "where", List.of("build/filters-and-tables.html#filtered-streams"),
+          "where clause", List.of("reference/filters-and-tables.html#conditions"),
+          "from", FROM,
+          "--from", FROM,
+          "all topics", List.of("operate/running-a-cluster.html#managing-topics"));
 
   /** The queries of users, each with the sections that answer it. */
   static Map<String, List<String>> queries() throws IOException {
