@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +16,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
-import javax.xml.xpath.XPath;
-import javax.xml.xpath.XPathExpressionException;
-import javax.xml.xpath.XPathFactory;
-import org.w3c.dom.Document;
+import org.w3c.dom.Element;
+import org.w3c.dom.Node;
 import org.xml.sax.SAXException;
 
 /**
@@ -28,7 +27,7 @@ import org.xml.sax.SAXException;
  */
 public final class LibraryNotices {
   private static final Pattern NOTICE =
-      Pattern.compile("(?i).*(licen[cs]e|notice|copying|third-party).*(?<!/|\\.class)");
+      Pattern.compile("(?i)licen[cs]e|notice|copying|third-party");
 
   /** The notices of the libraries whose jars have none. */
   private static final String SUPPLEMENT = "packaging/library-notices.txt";
@@ -36,7 +35,10 @@ public final class LibraryNotices {
   private static final List<String> BROWSER_FOLDERS =
       List.of("src/main/resources/io/millrace/console/lib", "src/main/manual");
 
-  private final XPath xpath = XPathFactory.newInstance().newXPath();
+  private final DocumentBuilderFactory xml = DocumentBuilderFactory.newDefaultInstance();
+
+  /** The licenses of each parent POM, which many libraries share. */
+  private final Map<Path, String> inherited = new HashMap<>();
 
   /** The files that have each text. */
   private final Map<String, List<String>> texts = new LinkedHashMap<>();
@@ -61,8 +63,7 @@ public final class LibraryNotices {
   }
 
   /** Writes the file; fails for a library that needs a notice and has none. */
-  public void execute()
-      throws IOException, ParserConfigurationException, SAXException, XPathExpressionException {
+  public void execute() throws IOException, ParserConfigurationException, SAXException {
     String supplement = Files.readString(project.resolve(SUPPLEMENT));
     add("the Apache License", Files.readString(project.resolve("LICENSE")));
     add("libraries whose jars have no notice", supplement);
@@ -112,11 +113,10 @@ public final class LibraryNotices {
     boolean hasAny = false;
     try (ZipFile zip = new ZipFile(jar.toFile())) {
       for (ZipEntry entry : Collections.list(zip.entries())) {
-        if (NOTICE.matcher(entry.getName()).matches()) {
+        String name = entry.getName();
+        if (!name.endsWith(".class") && !entry.isDirectory() && NOTICE.matcher(name).find()) {
           byte[] bytes = zip.getInputStream(entry).readAllBytes();
-          add(
-              jar.getFileName() + ": " + entry.getName(),
-              new String(bytes, StandardCharsets.UTF_8));
+          add(jar.getFileName() + ": " + name, new String(bytes, StandardCharsets.UTF_8));
           hasAny = true;
         }
       }
@@ -130,31 +130,41 @@ public final class LibraryNotices {
    * @param folder its GROUP/ARTIFACT/VERSION in the repository
    */
   private String licenses(Path folder)
-      throws IOException, ParserConfigurationException, SAXException, XPathExpressionException {
+      throws IOException, ParserConfigurationException, SAXException {
     Path file =
         folder.resolve(folder.getParent().getFileName() + "-" + folder.getFileName() + ".pom");
-    Document pom = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(file.toFile());
-    List<String> names = new ArrayList<>();
-    for (int i = 1; !text(pom, "licenses/license[" + i + "]/name").isEmpty(); i++) {
-      names.add(text(pom, "licenses/license[" + i + "]/name"));
-    }
+    Element pom = xml.newDocumentBuilder().parse(file.toFile()).getDocumentElement();
+    List<String> names = values(pom, "licenses/license/name");
     if (!names.isEmpty()) {
       return String.join("; ", names);
     }
-    String parentGroup = text(pom, "parent/groupId");
+    List<String> parentGroup = values(pom, "parent/groupId");
     if (parentGroup.isEmpty()) {
       throw new IOException(file + " declares no license");
     }
-    String group = text(pom, "groupId").isEmpty() ? parentGroup : text(pom, "groupId");
+    String group = values(pom, "groupId").stream().findFirst().orElse(parentGroup.get(0));
     Path repository = folder.resolve("../".repeat(group.split("\\.").length + 2)).normalize();
-    return licenses(
+    Path parent =
         repository
-            .resolve(parentGroup.replace('.', '/'))
-            .resolve(text(pom, "parent/artifactId"))
-            .resolve(text(pom, "parent/version")));
+            .resolve(parentGroup.get(0).replace('.', '/'))
+            .resolve(values(pom, "parent/artifactId").get(0))
+            .resolve(values(pom, "parent/version").get(0));
+    if (!inherited.containsKey(parent)) {
+      inherited.put(parent, licenses(parent));
+    }
+    return inherited.get(parent);
   }
 
-  private String text(Document pom, String path) throws XPathExpressionException {
-    return xpath.evaluate("/project/" + path, pom).strip();
+  /** The texts of the elements at a path. XPath would add seconds to each build. */
+  private static List<String> values(Node element, String path) {
+    String[] steps = path.split("/", 2);
+    List<String> found = new ArrayList<>();
+    for (Node child = element.getFirstChild(); child != null; child = child.getNextSibling()) {
+      if (child.getNodeName().equals(steps[0])) {
+        found.addAll(
+            steps.length == 1 ? List.of(child.getTextContent().strip()) : values(child, steps[1]));
+      }
+    }
+    return found;
   }
 }
