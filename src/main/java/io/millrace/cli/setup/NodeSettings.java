@@ -44,9 +44,10 @@ public final class NodeSettings {
 
   /** The names of the settings that the setup takes, and whose values are relative paths. */
   public static List<String> relativePaths(Map<String, String> given) {
-    return given.keySet().stream()
+    return given.entrySet().stream()
+        .filter(setting -> !NOT_RELATIVE.matcher(setting.getValue()).matches())
+        .map(Map.Entry::getKey)
         .filter(name -> PATH_SETTING.matcher(name).matches() && !isDecided(name))
-        .filter(name -> !NOT_RELATIVE.matcher(given.get(name)).matches())
         .sorted()
         .toList();
   }
