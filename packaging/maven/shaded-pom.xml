@@ -8,7 +8,7 @@
   <artifactId>millrace-client-shaded</artifactId>
   <version>${project.version}</version>
   <name>Millrace client, shaded</name>
-  <description>The Java client of Millrace, an event-streaming server, with private copies of Vert.x, Netty, Jackson, kafka-clients and the libraries for schemas.</description>
+  <description>The Java client of Millrace, an event-streaming server, with private copies of Vert.x, Netty, Jackson, Commons IO, kafka-clients and the libraries for schemas.</description>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0.txt</url></license>
   </licenses>

@@ -61,7 +61,7 @@ final class ProduceCommand extends Subcommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "The files to send, in order. Omit them or pass '-' for standard input. gzip, zstd and"
-              + " UTF-16 are detected automatically.")
+              + " byte-order marks are detected automatically.")
   private List<String> files = new ArrayList<>();
 
   @Mixin private InputOptions input;

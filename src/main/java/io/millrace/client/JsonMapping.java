@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
@@ -69,7 +70,7 @@ final class JsonMapping {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .annotationIntrospector(rules)
             .addModule(times())
-            .addModule(new OptionalModule())
+            .addModule(new Jdk8Module())
             .addModule(new VertxJsonModule())
             .addModule(new SimpleModule("lost types").setSerializerModifier(lostTypes))
             .build();

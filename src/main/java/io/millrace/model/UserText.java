@@ -1,8 +1,5 @@
 package io.millrace.model;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -14,14 +11,16 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Properties;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reader of every file that a user can edit: settings, passwords, certificates and schemas. It
- * takes them as editors save them: in UTF-8, UTF-16 or UTF-32, with or without a byte-order mark.
- * The caller adds the file's name to a failure.
+ * takes UTF-8, and the UTF-16 or UTF-32 that a byte-order mark announces. The caller adds the
+ * file's name to a failure.
  */
 public final class UserText {
   /** The bytes at the start of a text that tell its encoding. */
@@ -68,33 +67,24 @@ public final class UserText {
                 .formatted(origin));
   }
 
-  /** The text of a file that may also be in Latin-1, as Kafka's tools read their files. */
-  public static String readOrLatin1(Path file) throws IOException {
-    byte[] bytes = bytes(Files.newInputStream(file), MAX_BYTES);
-    try {
-      return decode(bytes);
-    } catch (CharacterCodingException e) {
-      if (!encoding(bytes).equals(UTF_8)) {
-        throw e;
-      }
-      return new String(bytes, ISO_8859_1).substring(markBytes(bytes));
-    }
-  }
-
   /**
-   * The properties in a file, which may also be in Latin-1.
+   * The properties in a file.
    *
    * @throws IllegalArgumentException if it has a malformed escape
    */
   public static Properties properties(Path file) throws IOException {
     Properties properties = new Properties();
-    properties.load(new StringReader(readOrLatin1(file)));
+    properties.load(new StringReader(read(file)));
     return properties;
   }
 
-  /** The text of a PEM file, without the byte-order marks of the files that it was joined from. */
+  /**
+   * The text of a PEM file, without the byte-order marks of the files that it was joined from. Its
+   * blocks are ASCII, so the comments between them need not be decodable.
+   */
   public static String pem(Path file) throws IOException {
-    return readOrLatin1(file).replace("\uFEFF", "");
+    byte[] bytes = bytes(Files.newInputStream(file), MAX_BYTES);
+    return new String(bytes, encoding(bytes)).replace("\uFEFF", "");
   }
 
   /**
@@ -130,34 +120,42 @@ public final class UserText {
   }
 
   /**
-   * The encoding of a text that starts with these bytes. Two letters in UTF-16 are two letters and
-   * two zeros; no text in UTF-8 has any zeros.
+   * The encoding of a text that starts with these bytes: that of its byte-order mark, or UTF-8.
+   *
+   * @throws CharacterCodingException if it is UTF-16 without a mark, whose zeros are valid UTF-8
    */
-  public static Charset encoding(byte[] start) {
-    int mark = markBytes(start);
-    if (mark == 4) {
-      return Charset.forName(start[0] == 0 ? "UTF-32BE" : "UTF-32LE");
-    } else if (mark == 2) {
-      return start[0] == (byte) 0xff ? UTF_16LE : UTF_16BE;
-    } else if (mark == 0 && start.length >= START_BYTES) {
-      if (start[0] != 0 && start[1] == 0 && start[2] != 0 && start[3] == 0) {
-        return UTF_16LE;
-      } else if (start[0] == 0 && start[1] != 0 && start[2] == 0 && start[3] != 0) {
-        return UTF_16BE;
-      }
+  public static Charset encoding(byte[] start) throws IOException {
+    ByteOrderMark mark = mark(start);
+    if (mark != null) {
+      return Charset.forName(mark.getCharsetName());
+    } else if (start.length >= START_BYTES
+        && (start[0] == 0) == (start[2] == 0)
+        && (start[1] == 0) == (start[3] == 0)
+        && (start[0] == 0) != (start[1] == 0)) {
+      throw new WrongEncodingException("it is UTF-16 without a byte-order mark");
     }
     return UTF_8;
   }
 
   /** The length of the byte-order mark of a text that starts with these bytes; 0 without one. */
-  public static int markBytes(byte[] start) {
-    String first = HexFormat.of().formatHex(start, 0, Math.min(start.length, START_BYTES));
-    if (first.startsWith("efbbbf")) {
-      return 3;
-    } else if (first.equals("fffe0000") || first.equals("0000feff")) {
-      return 4;
+  public static int markBytes(byte[] start) throws IOException {
+    ByteOrderMark mark = mark(start);
+    return mark == null ? 0 : mark.length();
+  }
+
+  private static @Nullable ByteOrderMark mark(byte[] start) throws IOException {
+    try (BOMInputStream text =
+        BOMInputStream.builder()
+            .setByteArray(start)
+            .setByteOrderMarks(
+                ByteOrderMark.UTF_8,
+                ByteOrderMark.UTF_16LE,
+                ByteOrderMark.UTF_16BE,
+                ByteOrderMark.UTF_32LE,
+                ByteOrderMark.UTF_32BE)
+            .get()) {
+      return text.getBOM();
     }
-    return first.startsWith("fffe") || first.startsWith("feff") ? 2 : 0;
   }
 
   private static byte[] bytes(InputStream input, int maxBytes) throws IOException {
@@ -170,7 +168,7 @@ public final class UserText {
     }
   }
 
-  private static String decode(byte[] bytes) throws CharacterCodingException {
+  private static String decode(byte[] bytes) throws IOException {
     Charset encoding = encoding(bytes);
     ByteBuffer input = ByteBuffer.wrap(bytes).position(markBytes(bytes));
     CharBuffer text = CharBuffer.allocate(bytes.length);
@@ -181,7 +179,7 @@ public final class UserText {
     return text.flip().toString();
   }
 
-  /** The failure to decode a text, whose message names the line. */
+  /** The failure to decode a text, whose message names the line or the encoding. */
   private static final class WrongEncodingException extends CharacterCodingException {
     private final String reason;
 

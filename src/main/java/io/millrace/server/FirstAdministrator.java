@@ -76,7 +76,7 @@ final class FirstAdministrator {
   /** Whether the present file exists, and lacks this password. */
   boolean hasOtherPassword(String password) throws IOException {
     return Files.exists(file)
-        && !UserText.readOrLatin1(file).contains("password=\"" + escaped(password) + "\"");
+        && !UserText.read(file).contains("password=\"" + escaped(password) + "\"");
   }
 
   /** The password, escaped for JAAS and then for a properties file. */

@@ -156,7 +156,7 @@ final class KafkaLogins {
     if (options != null && file.find()) {
       kafka.remove("opts");
       try {
-        readJaas(UserText.readOrLatin1(root.resolve(file.group(1))), ALL_LISTENERS, options);
+        readJaas(UserText.read(root.resolve(file.group(1))), ALL_LISTENERS, options);
       } catch (IOException e) {
         own.refuse(options, "its JAAS file cannot be read: " + e);
       }

@@ -28,6 +28,7 @@ class ClientJarTest {
           Library.PROTOBUF,
           Library.RE2J,
           Library.AVRO,
+          Library.COMMONS_IO,
           Library.KAFKA_COMMON);
 
   private final List<PathMatcher> patterns = patterns();

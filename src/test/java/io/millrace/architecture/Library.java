@@ -6,6 +6,8 @@ import java.util.List;
 enum Library {
   AVRO("Avro", "org.apache.avro"),
   AWS_SDK("AWS's SDK", "software.amazon.awssdk"),
+  COMMONS_COMPRESS("Commons Compress", "org.apache.commons.compress"),
+  COMMONS_IO("Commons IO", "org.apache.commons.io"),
   CSV("Jackson's CSV", "com.fasterxml.jackson.dataformat.csv", "com.fasterxml.jackson.databind"),
   HAZELCAST("Hazelcast", "com.hazelcast", "io.vertx.spi.cluster.hazelcast"),
   JOSE("jose4j", "org.jose4j"),

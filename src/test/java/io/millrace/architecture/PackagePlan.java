@@ -2,6 +2,8 @@ package io.millrace.architecture;
 
 import static io.millrace.architecture.Library.AVRO;
 import static io.millrace.architecture.Library.AWS_SDK;
+import static io.millrace.architecture.Library.COMMONS_COMPRESS;
+import static io.millrace.architecture.Library.COMMONS_IO;
 import static io.millrace.architecture.Library.CSV;
 import static io.millrace.architecture.Library.HAZELCAST;
 import static io.millrace.architecture.Library.JOSE;
@@ -45,7 +47,7 @@ final class PackagePlan {
   /** The rows, lowest layer first. */
   static final List<PackageRow> ROWS =
       List.of(
-          row("model", "value types everyone shares"),
+          row("model", "value types everyone shares").using(COMMONS_IO),
           row("model.config", "every topic and broker setting: type, default, doc")
               .importing("model"),
           row("model.control", "controller requests and responses")
@@ -309,7 +311,7 @@ final class PackagePlan {
               .using(AVRO, JSON, NETTY_BUFFER),
           row("input", "events as senders have them: JSON, lines, gzip, file signatures")
               .importing("model")
-              .using(JSON),
+              .using(JSON, COMMONS_COMPRESS, COMMONS_IO),
           row("filter", "the queries of readers: conditions on records, parts of values")
               .importing("protocol.stream", "schema.format", "record", "model.*")
               .using(JSON),

@@ -34,7 +34,7 @@ class SavedClientSettingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UTF-8, true", "UTF-16LE, true", "ISO-8859-1, false", "UTF-8, false"})
+  @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-8, false"})
   void shouldReadPropertiesHoweverAnEditorHasSavedThem(Charset charset, boolean hasMark)
       throws Exception {
     // given

@@ -8,7 +8,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -37,15 +36,25 @@ public class GzipTest {
         .endsWith("ab")
         .hasSize(100_001);
     assertThat(Gzip.decompress(compressed, 100_000)).isEmpty();
-    assertThat(Gzip.decompress(gzip(Collections.nCopies(20_000, "").toArray(String[]::new)), 0))
-        .isPresent();
+  }
+
+  @Test
+  void shouldLimitTheMembersOfABody() throws IOException {
+    // given
+    String empty = HexFormat.of().formatHex(gzip(""));
+
+    // when // then
+    assertThat(Gzip.decompress(HexFormat.of().parseHex(empty.repeat(100_000)), 0)).isPresent();
+    assertThatThrownBy(() -> Gzip.decompress(HexFormat.of().parseHex(empty.repeat(100_001)), 0))
+        .isInstanceOf(StreamException.class)
+        .hasMessageContaining("more than 100000 gzip members");
   }
 
   @Test
   void shouldSkipTheOptionalFieldsOfTheHeader() throws IOException {
     // given
     byte[] plain = gzip("event");
-    String header = "1f8b081e000000000003" + "0200abcd" + "6100" + "6200" + "ffff";
+    String header = "1f8b081e000000000003" + "0600" + "42430200abcd" + "6100" + "6200" + "ffff";
     String rest = HexFormat.of().formatHex(plain, 10, plain.length);
 
     // then
@@ -66,10 +75,12 @@ public class GzipTest {
       if (length != firstMemberBytes) {
         assertThatThrownBy(() -> Gzip.decompress(truncated, 100))
             .isInstanceOf(StreamException.class)
-            .hasMessageContaining("truncated");
+            // One byte of a header does not show that it is one.
+            .hasMessageContaining(
+                length < 2 || length == firstMemberBytes + 1 ? ".gz" : "truncated");
       }
     }
     whole[whole.length - 8] ^= 1;
-    assertThatThrownBy(() -> Gzip.decompress(whole, 100)).hasMessageContaining("checksum");
+    assertThatThrownBy(() -> Gzip.decompress(whole, 100)).hasMessageContaining("CRC32 error");
   }
 }

@@ -17,15 +17,7 @@ final class UserTextTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @CsvSource({
-    "UTF-8, false",
-    "UTF-8, true",
-    "UTF-16LE, false",
-    "UTF-16LE, true",
-    "UTF-16BE, false",
-    "UTF-16BE, true",
-    "UTF-32LE, true"
-  })
+  @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "UTF-32LE, true"})
   void shouldReadTheSameTextInEachEncoding(Charset encoding, boolean hasMark) throws IOException {
     // given
     Path file = write((hasMark ? "\uFEFF" : "") + "a=Grüße€\r\nb=2\r\n", encoding);
@@ -36,12 +28,12 @@ final class UserTextTest {
   }
 
   @Test
-  void shouldTakeLatin1ForPropertiesButNotForAPassword() throws IOException {
+  void shouldNameTheLineThatIsNoUtf8() throws IOException {
     // given
     Path file = write("a=1\nb=Köln", ISO_8859_1);
 
     // when // then
-    assertThat(UserText.properties(file)).containsEntry("b", "Köln");
+    assertThatThrownBy(() -> UserText.properties(file)).hasMessage("line 2 is not UTF-8");
     assertThatThrownBy(() -> UserText.password(file)).hasMessage("line 2 is not UTF-8");
     assertThatThrownBy(() -> UserText.read(file, 9)).hasMessage("it is larger than 9 bytes");
   }
@@ -55,6 +47,29 @@ final class UserTextTest {
     // when // then
     assertThat(UserText.pem(file, "CERTIFICATE")).isEqualTo(block + block);
     assertThatThrownBy(() -> UserText.pem(file, "PRIVATE KEY")).hasMessageContaining("no line");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-16LE", "UTF-16BE"})
+  void shouldRefuseUtf16WithoutAMark(Charset encoding) throws IOException {
+    // given
+    Path file = write("secret", encoding);
+    String cause = "it is UTF-16 without a byte-order mark";
+
+    // when // then
+    assertThatThrownBy(() -> UserText.password(file)).hasMessage(cause);
+    assertThatThrownBy(() -> UserText.pem(file)).hasMessage(cause);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ISO-8859-1", "UTF-16", "x-UTF-16LE-BOM", "X-UTF-32LE-BOM"})
+  void shouldReadACertificateBelowAnyComment(Charset encoding) throws IOException {
+    // given
+    String block = "\n-----BEGIN CERTIFICATE-----\n";
+    Path file = write("friendlyName: Köln" + block, encoding);
+
+    // when // then
+    assertThat(UserText.pem(file, "CERTIFICATE")).startsWith("friendlyName").endsWith(block);
   }
 
   private Path write(String text, Charset encoding) throws IOException {

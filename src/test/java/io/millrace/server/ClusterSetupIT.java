@@ -338,10 +338,7 @@ final class ClusterSetupIT {
       Files.writeString(out.resolve(name), text, StandardCharsets.UTF_16);
     }
     Path kafka = out.resolve("clients/kafka.properties");
-    Files.writeString(
-        kafka,
-        "# Köln\r\n  bootstrap.servers = a:1,\\\r\n b:2\r\nx=y",
-        StandardCharsets.ISO_8859_1);
+    Files.writeString(kafka, "# Köln\r\n  bootstrap.servers = a:1,\\\r\n b:2\r\nx=y");
     Files.writeString(out.resolve("clients/librdkafka.properties"), "metadata.broker.list=a:1");
 
     // when
@@ -360,7 +357,7 @@ final class ClusterSetupIT {
         .endsWith("password=\"Grü\\\"ße\\\\€\";");
     assertThat(properties(out.resolve("clients/millrace.properties")))
         .containsEntry("bootstrap.servers", "192.0.2.1:7070,192.0.2.2:7070");
-    assertThat(Files.readString(kafka, StandardCharsets.ISO_8859_1))
+    assertThat(Files.readString(kafka))
         .isEqualTo("# Köln\r\nbootstrap.servers=192.0.2.1:9092,192.0.2.2:9092\r\nx=y");
     assertThat(load("node-1", Map.of()).users().administratorsPassword())
         .contains(Files.readString(original.resolve("admin.password")).strip());

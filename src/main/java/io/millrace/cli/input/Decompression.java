@@ -2,7 +2,7 @@ package io.millrace.cli.input;
 
 import com.github.luben.zstd.ZstdInputStream;
 import io.millrace.input.BinaryFile;
-import io.millrace.input.GzipInput;
+import io.millrace.input.Gzip;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +28,7 @@ final class Decompression {
       throws IOException {
     if (startsWith(input, GZIP)) {
       noteUnless(name.endsWith(".gz"), name + " is compressed (gzip); reading its content", notes);
-      return GzipInput.ofFile(input);
+      return Gzip.open(input);
     }
     if (startsWith(input, ZSTD) || startsWithSkippableFrame(input)) {
       noteUnless(name.endsWith(".zst"), name + " is compressed (zstd); reading its content", notes);

@@ -6,15 +6,13 @@ import io.millrace.model.UserText;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Detection of a text's encoding: by a byte-order mark, or by the zeros of UTF-16 without one. Any
- * other text is taken for UTF-8, unless its encoding is given.
- */
+/** The encoding of an input: that of its byte-order mark, or else the given one, or else UTF-8. */
 public final class TextEncoding {
   /** The byte-order mark, which also begins each file within files that were joined. */
   static final char MARK = '\ufeff';
@@ -30,12 +28,24 @@ public final class TextEncoding {
       throws IOException {
     BufferedInputStream text = new BufferedInputStream(input);
     byte[] start = Decompression.peek(text, UserText.START_BYTES);
-    text.skipNBytes(UserText.markBytes(start));
-    Charset charset = given.orElseGet(() -> UserText.encoding(start));
+    int markBytes = UserText.markBytes(start);
+    text.skipNBytes(markBytes);
+    Charset charset = given.isPresent() && markBytes == 0 ? given.get() : encoding(start);
     if (given.isEmpty() && !charset.equals(StandardCharsets.UTF_8)) {
       notes.accept(name + " is " + charset + " and is sent as UTF-8");
     }
     return charset.equals(StandardCharsets.UTF_8) ? text : new TranscodedInput(text, charset);
+  }
+
+  private static Charset encoding(byte[] start) throws IOException {
+    try {
+      return UserText.encoding(start);
+    } catch (CharacterCodingException e) {
+      throw new StreamException(
+          ErrorCode.INVALID_RECORD,
+          e.getMessage() + "; add --encoding " + (start[0] == 0 ? "utf-16be" : "utf-16le"),
+          e);
+    }
   }
 
   /**

@@ -11,9 +11,6 @@ import io.millrace.model.config.Setting;
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -66,8 +63,7 @@ final class ClientFiles {
     this.report = report;
     Path admin = root.resolve(ADMIN);
     Matcher path =
-        GENERATED_PATH.matcher(
-            Files.exists(admin) ? SetupFiles.read(admin, UserText::readOrLatin1) : "");
+        GENERATED_PATH.matcher(Files.exists(admin) ? SetupFiles.read(admin, UserText::read) : "");
     this.formerPath = path.find() ? path.group(1) : escaped(trusted.toString());
   }
 
@@ -112,7 +108,7 @@ final class ClientFiles {
         root.resolve(ADMIN), KAFKA_PORT, kafka + login.formatted(User.ADMIN, escaped(quoted)));
     Path urls = folder.resolve("urls.json");
     if (Files.exists(urls)) {
-      reportEdit(urls, SetupFiles.read(urls, UserText::readOrLatin1), ClientFiles::urls);
+      reportEdit(urls, SetupFiles.read(urls, UserText::read), ClientFiles::urls);
     }
     SetupFiles.writePublic(urls, urls(plan) + "\n");
   }
@@ -130,7 +126,7 @@ final class ClientFiles {
       SetupFiles.writeSecret(file, line + "\n" + rest);
       return;
     }
-    String text = SetupFiles.read(file, UserText::readOrLatin1);
+    String text = SetupFiles.read(file, UserText::read);
     Matcher servers = SERVERS_LINE.matcher(withCurrentPath(file, text));
     if (servers.find()) {
       reportEdit(file, servers.group(1), addresses);
@@ -139,18 +135,7 @@ final class ClientFiles {
           "not updated: %s has no %s; the nodes are at %s"
               .formatted(file, SERVERS, addresses.apply(plan)));
     }
-    SetupFiles.writeSecret(
-        file, servers.replaceAll(Matcher.quoteReplacement(line)), encoding(file));
-  }
-
-  /** Latin-1 is kept, since Kafka's clients would read a password in UTF-8 as another. */
-  private static Charset encoding(Path file) throws IOException {
-    try {
-      String unused = UserText.read(file);
-      return StandardCharsets.UTF_8;
-    } catch (CharacterCodingException e) {
-      return StandardCharsets.ISO_8859_1;
-    }
+    SetupFiles.writeSecret(file, servers.replaceAll(Matcher.quoteReplacement(line)));
   }
 
   private String withCurrentPath(Path file, String text) throws IOException {

@@ -4,8 +4,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -69,23 +67,18 @@ final class SetupFiles {
   }
 
   static void writeSecret(Path file, String text) throws IOException {
-    writeSecret(file, text, StandardCharsets.UTF_8);
-  }
-
-  static void writeSecret(Path file, String text, Charset encoding) throws IOException {
-    write(file, text, encoding, "rw-------");
+    write(file, text, "rw-------");
   }
 
   static void writePublic(Path file, String text) throws IOException {
-    write(file, text, StandardCharsets.UTF_8, "rw-r--r--");
+    write(file, text, "rw-r--r--");
   }
 
-  private static void write(Path file, String text, Charset encoding, String permissions)
-      throws IOException {
+  private static void write(Path file, String text, String permissions) throws IOException {
     // Only its owner can read a temporary file.
     Path fresh = Files.createTempFile(file.toAbsolutePath().getParent(), ".", ".tmp");
     try {
-      Files.writeString(fresh, text, encoding, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      Files.writeString(fresh, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
       permit(fresh, permissions);
       // A node that runs as another user must be able to read a renewed key.
       if (HAS_PERMISSIONS && Files.exists(file)) {

@@ -45,7 +45,7 @@ final class CredentialsFile implements AwsCredentialsProvider {
 
   private Map<String, String> read() {
     try {
-      byte[] text = UserText.readOrLatin1(file).getBytes(StandardCharsets.UTF_8);
+      byte[] text = UserText.read(file).getBytes(StandardCharsets.UTF_8);
       return ProfileFile.builder()
           .type(ProfileFile.Type.CREDENTIALS)
           .content(new ByteArrayInputStream(text))

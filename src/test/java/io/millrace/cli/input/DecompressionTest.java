@@ -116,14 +116,18 @@ class DecompressionTest {
   }
 
   @Test
-  void shouldAcceptZerosOnlyAtTheEndOfGzip() throws IOException {
+  void shouldSayWhyAFileIsNoWholeGzip() throws IOException {
     // given
     byte[] member = GzipTest.gzip(FIRST);
 
     // when // then
-    assertThat(read(InputType.LINES, member, new byte[10_000])).containsExactly(FIRST);
     assertThatThrownBy(() -> read(InputType.LINES, member, new byte[10], member))
-        .hasMessageContaining("no gzip header at byte " + member.length);
+        .hasMessageContaining("Unexpected data after a valid .gz stream");
+    for (int length : new int[] {5, member.length - 1}) {
+      assertThatThrownBy(() -> read(InputType.LINES, Arrays.copyOf(member, length)))
+          .isInstanceOf(StreamException.class)
+          .hasMessage("the input cannot be read as gzip: it is truncated");
+    }
   }
 
   @Test

@@ -88,21 +88,23 @@ class InputFormatTest {
     assertThat(notes).isEmpty();
     assertThat(read(format, withMark("\ufeff", StandardCharsets.UTF_16LE))).isEqualTo(RECORDS);
     assertThat(read(format, withMark("\ufeff", StandardCharsets.UTF_16BE))).isEqualTo(RECORDS);
-    assertThat(read(format, withMark("", StandardCharsets.UTF_16LE))).isEqualTo(RECORDS);
+    assertThatThrownBy(() -> read(format, withMark("", StandardCharsets.UTF_16LE)))
+        .hasMessage("it is UTF-16 without a byte-order mark; add --encoding utf-16le");
     assertThat(read(format, gzip.toByteArray())).isEqualTo(RECORDS);
     assertThat(read(format, Zstd.compress(utf8(LINES)))).isEqualTo(RECORDS);
-    assertThat(notes).hasSize(5).allMatch(note -> note.startsWith("the file is "));
+    assertThat(notes).hasSize(4).allMatch(note -> note.startsWith("the file is "));
   }
 
-  @Test
-  void shouldConvertTheEncodingThatItIsTold() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"windows-1252, ISO-8859-1", "utf-16le, UTF-16LE", "utf-16, x-UTF-16LE-BOM"})
+  void shouldConvertTheEncodingThatItIsTold(String name, String actual) throws Exception {
     // given
     byte[] latin = LINES.getBytes(StandardCharsets.ISO_8859_1);
     InputFormat told =
         new InputFormat(
             InputType.LINES,
             false,
-            Optional.of(TextEncoding.named("windows-1252")),
+            Optional.of(TextEncoding.named(name)),
             new RecordKey.Separated(":"),
             Optional.empty(),
             1,
@@ -111,7 +113,7 @@ class InputFormatTest {
             MAX_BYTES);
 
     // then
-    assertThat(read(told, latin)).isEqualTo(RECORDS);
+    assertThat(read(told, LINES.getBytes(actual))).isEqualTo(RECORDS);
     assertThat(read(lines(new RecordKey.None()), latin)).hasSize(2);
     assertThat(notes).singleElement().asString().contains("line 1 is not UTF-8", "--encoding");
     assertThatThrownBy(() -> TextEncoding.named("latin-99")).hasMessageContaining("latin-99");
