@@ -299,7 +299,14 @@ final class Endpoints {
             ConnectionReport.forIssuer(
                 about, (issuer, search) -> onThisLoop(nodeSessions.list(issuer, search))),
         ConnectionReport.DISCONNECTED_BY_ISSUER,
-        about -> ConnectionReport.forIssuer(about, this::disconnect));
+        about -> ConnectionReport.forIssuer(about, this::disconnect),
+        ConnectionReport.TICKET_ENDED,
+        about -> ConnectionReport.forIssuer(about, this::endTicket));
+  }
+
+  private Future<JsonObject> endTicket(String issuer, String ticketId) {
+    access.logins().expireTicket(issuer, ticketId);
+    return onThisLoop(nodeSessions.endTicket(issuer, ticketId));
   }
 
   private Future<JsonObject> disconnect(@Nullable String issuer, String subject) {

@@ -1344,6 +1344,26 @@ paths:
             application/json: {schema: {type: object, required: [ticket], properties: {ticket: {type: string}}}}
         default: {$ref: '#/components/responses/Failure'}
 
+  /v1/tickets/current:
+    delete:
+      operationId: endTicket
+      tags: [access]
+      summary: End the ticket that authenticates this request, and close its connections
+      responses:
+        '200':
+          description: The ticket has ended. The other tickets of its issuer and subject stay valid.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [disconnected, stored, issuer, missing]
+                properties:
+                  disconnected: {type: integer, description: The connections that were still open when their node was asked.}
+                  stored: {type: boolean, description: 'Whether the cluster has stored the end. If not, the missing nodes accept the ticket, and so does a node after its restart.'}
+                  issuer: {type: string}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not respond.}
+        default: {$ref: '#/components/responses/Failure'}
+
   /v1/whoami:
     get:
       operationId: whoami

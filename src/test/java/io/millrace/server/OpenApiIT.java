@@ -324,7 +324,13 @@ class OpenApiIT {
         "listProblems",
         "listEvents",
         "getHistory");
-    call("issueTicket", "{}", 201);
+    String ticket = call("issueTicket", "{}", 201).get("ticket").asText();
+    call("endTicket", "{}", 400);
+    HttpResponse<String> ended =
+        broker.http().as("Bearer " + ticket).send("DELETE", "/v1/tickets/current");
+    assertThat(ended.statusCode()).isEqualTo(200);
+    assertThat(api.violations(api.route("endTicket"), ended)).isEmpty();
+    succeeded.add("endTicket");
     call("listConnections", "disconnectSubject?subject=ann", "listTopics?records=true");
     names.put("file", "any/app.js");
     call("whoami", "getConsole", "getConsoleFile", "getClient", "getDescription");

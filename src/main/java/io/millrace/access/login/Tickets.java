@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
@@ -31,6 +32,7 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
 import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.ReservedClaimNames;
 import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.HmacKey;
@@ -63,6 +65,7 @@ public final class Tickets {
   private static final String ISSUED = "issuedMs";
   private static final String LABEL = "label";
   private static final String GROUPS = "groups";
+  private static final int ID_BYTES = 9;
 
   /**
    * The audience of tickets that limit writes or fields. Releases that would ignore these limits
@@ -122,6 +125,8 @@ public final class Tickets {
     } else {
       writeScope(claims, scope);
     }
+    claims.setGeneratedJwtId(ID_BYTES);
+    claims.setIssuedAt(NumericDate.fromMilliseconds(time.wallClockMs()));
     claims.setClaim(LABEL, label);
     // Without the claim the groups are unknown. Who has logged in with a password has none.
     if (readsGroups || issuer.user() != null) {
@@ -200,6 +205,27 @@ public final class Tickets {
         ownDisconnects.with(List.of(new Disconnect(whose, subject, time.wallClockMs())));
   }
 
+  /** Lets one ticket expire on this node, until it restarts. */
+  public void expireTicket(String user, String ticketId) {
+    expire(Disconnects.issuerOfTicket(user), ticketId);
+  }
+
+  /** A ticket of release 0.10.0 has no id, and is known by its content. */
+  private static String idOf(JwtClaims claims) throws MalformedClaimException {
+    return claims.hasClaim(ReservedClaimNames.JWT_ID)
+        ? claims.getJwtId()
+        : UUID.nameUUIDFromBytes(claims.getRawJson().getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  private boolean isEnded(JwtClaims claims) throws MalformedClaimException {
+    String user = claims.getSubject();
+    String id = idOf(claims);
+    NumericDate issued = claims.getIssuedAt();
+    long issuedMs = issued == null ? 0 : issued.getValueInMillis();
+    return ownDisconnects.endsTicket(user, id, issuedMs)
+        || storedDisconnects.get().endsTicket(user, id, issuedMs);
+  }
+
   private boolean isExpiredEarly(JwtClaims claims) throws MalformedClaimException {
     if (!(claims.getClaimValue(ISSUED) instanceof Number issuedMs)) {
       return false;
@@ -215,7 +241,7 @@ public final class Tickets {
     for (ClusterKey key : keys()) {
       try {
         JwtClaims claims = claims(ticket, key.value());
-        if (isExpiredEarly(claims)) {
+        if (isEnded(claims) || isExpiredEarly(claims)) {
           return new LoginReply.Refused(ErrorCode.CREDENTIAL_EXPIRED, EXPIRED);
         }
         return readsGroups && !claims.hasClaim(GROUPS)
@@ -280,6 +306,7 @@ public final class Tickets {
         claims.getStringListClaimValue(GROUPS).stream()
             .map(Principal::new)
             .collect(Collectors.toUnmodifiableSet()),
-        isPersonal ? PersonalClaims.holder(claims) : TicketHolder.NONE);
+        isPersonal ? PersonalClaims.holder(claims) : TicketHolder.NONE,
+        idOf(claims));
   }
 }

@@ -29,6 +29,9 @@ public record ConnectionReport(int count, List<Connection> connections) {
   /** As {@link #DISCONNECTED}, for the tickets of one issuer. */
   public static final String DISCONNECTED_BY_ISSUER = "issuerDisconnected";
 
+  /** As {@link #DISCONNECTED_BY_ISSUER}, for the one ticket whose id is the text. */
+  public static final String TICKET_ENDED = "ticketEnded";
+
   public static final int MAX_LISTED = 200;
   private static final long WAIT_MS = 3_000;
 

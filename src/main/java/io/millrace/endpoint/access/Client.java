@@ -7,6 +7,7 @@ import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.User;
+import io.millrace.model.image.Disconnects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class Client {
   private Optional<User> user;
 
   private @Nullable AccessImage checked;
+  private @Nullable Disconnects checkedDisconnects;
   private long ticketKeyEndMs = Identity.NEVER;
   private boolean isRevoked;
   private int ownChanges;
@@ -55,6 +57,7 @@ final class Client {
     identity = next;
     user = storedUser(next, now);
     checked = null;
+    checkedDisconnects = null;
     isRevoked = false;
   }
 
@@ -102,6 +105,14 @@ final class Client {
    */
   boolean isRevoked(AccessImage now, TimeSource time) {
     return hasEnded(now, time) && ownChanges == 0;
+  }
+
+  /** Revokes the client if its ticket is among those that were ended. */
+  void checkTicket(Disconnects now) {
+    if (now != checkedDisconnects && !identity.ticketId().isEmpty()) {
+      checkedDisconnects = now;
+      isRevoked |= now.namesTicket(principal().name(), identity.ticketId());
+    }
   }
 
   /**

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientAccess {
   /** Why the connection of a {@link #isRevoked} client is closed. */
   public static final String REVOKED =
-      "the user was deleted or has got another password, or the key of the ticket has ended";
+      "the user was deleted or has got another password, or the ticket or its key has ended";
 
   /** The reason why a stream or request ends that began under an earlier ticket. */
   public static final String REPLACED =
@@ -223,10 +223,11 @@ public final class ClientAccess {
   }
 
   /**
-   * Whether the user has been deleted or got another password since the client logged in, or the
-   * key of its ticket has ended: then its connection is to be closed.
+   * Whether the user has been deleted or got another password since the client logged in, or its
+   * ticket or the key of that has ended: then its connection is to be closed.
    */
   public boolean isRevoked() {
+    client.checkTicket(control.image().disconnects());
     return client.isRevoked(control.image().access(), control.time());
   }
 

@@ -210,6 +210,11 @@ public final class ClientLogins {
     authenticator.tickets().expire(issuer, subject);
   }
 
+  /** See {@link Tickets#expireTicket}. */
+  public void expireTicket(String user, String ticketId) {
+    authenticator.tickets().expireTicket(user, ticketId);
+  }
+
   /** A ticket as the audit log shows it. */
   private record IssueTicket(Scope scope, TicketHolder holder, long validMs, String label) {}
 

@@ -19,6 +19,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.access.Identity;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.config.LiveSettings;
 import io.millrace.model.control.ControllerCommand;
@@ -105,8 +106,17 @@ public final class ControllerAccess implements CommandClient {
     if (!isOwn) {
       access.require(ALTER);
     }
+    return store(isOwn ? access.identity().principal().name() : Disconnects.ANY_ISSUER, subject);
+  }
+
+  /** Stores that the client's own ticket has ended, which needs no permission. */
+  public Future<Void> storeEndOfTicket() {
+    Identity own = access.identity();
+    return store(Disconnects.issuerOfTicket(own.principal().name()), own.ticketId());
+  }
+
+  private Future<Void> store(String issuer, String subject) {
     control.image().require(Feature.STORED_DISCONNECTS, "store a disconnect");
-    String issuer = isOwn ? access.identity().principal().name() : Disconnects.ANY_ISSUER;
     return control
         .metadata()
         .execute(

@@ -2,6 +2,7 @@ package io.millrace.endpoint.admin;
 
 import io.millrace.bus.report.ConnectionReport;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
@@ -15,6 +16,7 @@ import io.millrace.model.access.TicketHolder;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +56,8 @@ public final class ConnectionAdmin {
 
   private record DisconnectOwn(String subject) {}
 
+  private record EndTicket(String subject) {}
+
   public ConnectionAdmin(AdminServices services, ClientAccess access) {
     this.services = services;
     this.access = access;
@@ -75,35 +79,61 @@ public final class ConnectionAdmin {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "expected the subject of a ticket");
     }
     access.auditChange(issuer == null ? new Disconnect(subject) : new DisconnectOwn(subject), true);
+    return atUsersRate(() -> disconnect(issuer, subject));
+  }
+
+  /**
+   * As {@link #disconnect(String)}, for only the ticket with which the client has authenticated.
+   */
+  public Future<Disconnected> endOwnTicket(ClientLogins logins) {
+    Identity own = access.identity();
+    if (own.ticketId().isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "this request has no ticket; send the one to end as 'Authorization: Bearer TICKET'");
+    }
+    String user = own.principal().name();
+    access.auditChange(new EndTicket(own.holder().subject()), true);
+    // Before any wait, so that repeated requests with one ticket cannot use up its issuer's rate.
+    logins.expireTicket(user, own.ticketId());
+    return atUsersRate(
+        () ->
+            close(
+                ConnectionReport.TICKET_ENDED,
+                user,
+                own.ticketId(),
+                store(access.controller()::storeEndOfTicket)));
+  }
+
+  private Future<Disconnected> atUsersRate(Supplier<Future<Disconnected>> disconnect) {
     int waitMs = access.controller().countDisconnect();
-    return waitMs == 0
-        ? disconnect(issuer, subject)
-        : services.later(waitMs).compose(due -> disconnect(issuer, subject));
+    return waitMs == 0 ? disconnect.get() : services.later(waitMs).compose(due -> disconnect.get());
   }
 
   private Future<Disconnected> disconnect(@Nullable String issuer, String subject) {
-    Future<Boolean> stored = store(subject, issuer != null);
-    return ask(
-            issuer == null
-                ? ConnectionReport.DISCONNECTED
-                : ConnectionReport.DISCONNECTED_BY_ISSUER,
-            issuer,
-            subject)
+    return close(
+        issuer == null ? ConnectionReport.DISCONNECTED : ConnectionReport.DISCONNECTED_BY_ISSUER,
+        issuer,
+        subject,
+        store(() -> access.controller().storeDisconnect(subject, issuer != null)));
+  }
+
+  private Future<Disconnected> close(
+      String report, @Nullable String issuer, String text, Future<Boolean> stored) {
+    return ask(report, issuer, text)
         .compose(closed -> stored.map(isStored -> new Disconnected(closed, isStored)));
   }
 
   /** Completes with false if the disconnect is not known to be stored in time. */
-  private Future<Boolean> store(String subject, boolean isOwn) {
+  private Future<Boolean> store(Supplier<Future<Void>> command) {
     if (!services.image().supports(Feature.STORED_DISCONNECTS)) {
       return Future.succeededFuture(false);
     }
     Promise<Boolean> isStored = Promise.promise();
     services.after(STORE_WAIT_MS, () -> isStored.tryComplete(false));
-    access
-        .controller()
-        .storeDisconnect(subject, isOwn)
-        .onFailure(
-            cause -> LOG.warn("cannot store the disconnect of a subject: {}", cause.getMessage()))
+    command
+        .get()
+        .onFailure(cause -> LOG.warn("cannot store a disconnect: {}", cause.getMessage()))
         .onComplete(done -> isStored.tryComplete(done.succeeded()));
     return isStored.future();
   }

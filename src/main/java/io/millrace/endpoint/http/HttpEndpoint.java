@@ -254,7 +254,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.add(new EventRoutes(loop, bodies, listener.logins(), settings));
     routes.add(new KeyRoutes(loop, listener.memory().outgoing()));
     routes.add(new WorkerRoutes(loop, bodies, listener.memory().outgoing()));
-    routes.add(new ConnectionRoutes(loop.admin()));
+    routes.add(new ConnectionRoutes(loop.admin(), listener.logins()));
     routes.add(new TicketRoutes(listener.logins(), bodies));
     routes.add(new ConsoleRoutes(settings.get(ListenerSettings.CONSOLE_TRACE_URL)));
     routes.add(new ManualRoutes(listener.memory().outgoing()));

@@ -4,10 +4,12 @@ import io.millrace.bus.report.ConnectionReport;
 import io.millrace.bus.report.ConnectionReport.Connection;
 import io.millrace.bus.report.ConnectionReport.Subscription;
 import io.millrace.diagnosis.SplitRisk;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.access.Identity;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.Position;
 import io.vertx.core.Future;
@@ -21,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,19 +62,29 @@ public final class NodeSessions {
 
   /** Closes the connections with a subject's tickets, as if those had expired. */
   public CompletionStage<ConnectionReport> disconnect(@Nullable String issuer, String subject) {
+    return close(
+        issuer,
+        identity -> identity.holder().subject().equals(subject),
+        ErrorCode.CREDENTIAL_EXPIRED,
+        (issuer == null ? "an administrator" : "its issuer") + " has disconnected this subject");
+  }
+
+  /** Closes the connections with one ticket, as they would be once its end is stored. */
+  public CompletionStage<ConnectionReport> endTicket(String issuer, String ticketId) {
+    return close(
+        issuer,
+        identity -> identity.ticketId().equals(ticketId),
+        ErrorCode.AUTHENTICATION_FAILED,
+        ClientAccess.REVOKED);
+  }
+
+  private CompletionStage<ConnectionReport> close(
+      @Nullable String issuer, Predicate<Identity> isMeant, ErrorCode code, String reason) {
     return onEachLoop(
             loop -> {
               List<StreamSession> own =
-                  connections(loop, issuer)
-                      .filter(each -> each.identity().holder().subject().equals(subject))
-                      .toList();
-              own.forEach(
-                  each ->
-                      each.login()
-                          .refuse(
-                              ErrorCode.CREDENTIAL_EXPIRED,
-                              (issuer == null ? "an administrator" : "its issuer")
-                                  + " has disconnected this subject"));
+                  connections(loop, issuer).filter(each -> isMeant.test(each.identity())).toList();
+              own.forEach(each -> each.login().refuse(code, reason));
               return Future.succeededFuture(new ConnectionReport(own.size(), List.of()));
             })
         .thenApply(ConnectionReport::merge);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     depend on that
  * @param ticketKey the key that has signed its ticket; null if it has logged in itself
  * @param groups those that its token names, or the token of its ticket's issuer
+ * @param ticketId empty if it has logged in itself
  */
 public record Identity(
     Principal principal,
@@ -22,7 +23,8 @@ public record Identity(
     @Nullable User user,
     @Nullable ClusterKey ticketKey,
     Set<Principal> groups,
-    TicketHolder holder) {
+    TicketHolder holder,
+    String ticketId) {
   public static final long NEVER = Long.MAX_VALUE;
 
   private static final int GROUP_BYTES = 16;
@@ -34,7 +36,7 @@ public record Identity(
       @Nullable User user,
       @Nullable ClusterKey ticketKey,
       Set<Principal> groups) {
-    this(principal, expiresAtMs, scope, user, ticketKey, groups, TicketHolder.NONE);
+    this(principal, expiresAtMs, scope, user, ticketKey, groups, TicketHolder.NONE, "");
   }
 
   public Identity(
@@ -74,7 +76,7 @@ public record Identity(
 
   /** An estimate of the heap that its ticket and its groups take. */
   public long heapBytes() {
-    return (scope == null ? 0 : scope.heapBytes() + Scope.heapBytesOf(holder.subject()))
+    return (scope == null ? 0 : scope.heapBytes() + Scope.heapBytesOf(holder.subject() + ticketId))
         + groups.stream().mapToLong(group -> GROUP_BYTES + Scope.heapBytesOf(group.name())).sum();
   }
 

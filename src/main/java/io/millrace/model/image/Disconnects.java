@@ -15,6 +15,9 @@ import java.util.concurrent.TimeUnit;
  * newer that all those tickets have expired. A change copies no map, so a backend can disconnect at
  * every logout.
  *
+ * <p>A single ticket that was ended is a disconnect too, whose subject is the ticket's id. Its
+ * issuer has a mark that no user's name has, so merged disconnects of subjects spare other tickets.
+ *
  * <p>Invariant: a ticket that has ended stays so until it expires. A full list therefore drops
  * nothing: it merges its oldest disconnects into one of every subject. Pages whose tickets end
  * needlessly by that get new ones.
@@ -28,6 +31,9 @@ public final class Disconnects {
 
   /** The subject of merged disconnects, which end the tickets of every subject. */
   private static final String ANY_SUBJECT = "";
+
+  /** The mark before the issuer of single tickets. Alone, it stands for every ticket. */
+  private static final String TICKETS = "\0";
 
   /** The longest that a ticket can be valid. */
   public static final int TICKET_MAX_SECONDS = 3_600;
@@ -89,6 +95,23 @@ public final class Disconnects {
   public boolean ends(String issuer, String subject, long issuedMs) {
     return !subject.isEmpty()
         && (covers(issuer, subject, issuedMs) || covers(ANY_ISSUER, subject, issuedMs));
+  }
+
+  /** The issuer of the disconnect that ends one of this user's tickets. */
+  public static String issuerOfTicket(String user) {
+    return TICKETS + user;
+  }
+
+  /** True if this very ticket was ended, and that is not merged yet. */
+  public boolean namesTicket(String user, String ticketId) {
+    return of(issuerOfTicket(user)).bySubject.get(ticketId) != null;
+  }
+
+  /** True if this ticket was ended, or may be among those that were merged. */
+  public boolean endsTicket(String user, String ticketId, long issuedMs) {
+    return namesTicket(user, ticketId)
+        || isAtOrAfter(issuerOfTicket(user), ANY_SUBJECT, issuedMs)
+        || isAtOrAfter(TICKETS, ANY_SUBJECT, issuedMs);
   }
 
   private boolean covers(String issuer, String subject, long issuedMs) {
@@ -176,7 +199,9 @@ public final class Disconnects {
         (largest.byAge.size() > 1 ? largest.byAge.values() : all()).iterator();
     Disconnect first = oldestFirst.next();
     Disconnect second = oldestFirst.next();
-    String issuer = first.issuer().equals(second.issuer()) ? first.issuer() : ANY_ISSUER;
+    boolean hasTickets = first.issuer().startsWith(TICKETS) || second.issuer().startsWith(TICKETS);
+    String everyIssuer = hasTickets ? TICKETS : ANY_ISSUER;
+    String issuer = first.issuer().equals(second.issuer()) ? first.issuer() : everyIssuer;
     return without(first)
         .without(second)
         .with(new Disconnect(issuer, ANY_SUBJECT, second.timeMs()));

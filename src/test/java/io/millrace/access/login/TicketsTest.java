@@ -193,4 +193,26 @@ class TicketsTest {
           .isEqualTo(operation == Operation.ALL);
     }
   }
+
+  @Test
+  void shouldEndOneTicketHereAndWhereItsEndIsStored() {
+    // given: two tickets of the same millisecond
+    String ended = ticket();
+    String other = ticket();
+    String id = ((LoggedIn) tickets.check(ended)).identity().ticketId();
+    Disconnects stored =
+        Disconnects.NONE.with(
+            List.of(new Disconnects.Disconnect(Disconnects.issuerOfTicket("ann"), id, 0)));
+    Tickets nodeWithSlowClock = new Tickets(() -> image, () -> stored, false, time);
+
+    // when
+    tickets.expireTicket("ann", id);
+
+    // then
+    for (Tickets node : List.of(tickets, nodeWithSlowClock)) {
+      assertThat(node.check(ended))
+          .isEqualTo(new Refused(ErrorCode.CREDENTIAL_EXPIRED, Tickets.EXPIRED));
+      assertThat(node.check(other)).isInstanceOf(LoggedIn.class);
+    }
+  }
 }

@@ -15,6 +15,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
+import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
@@ -26,9 +27,11 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.Scope;
+import io.millrace.model.access.TicketHolder;
 import io.millrace.model.access.User;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.image.Disconnects;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestAccess;
 import io.millrace.testing.TestQuotas;
@@ -486,5 +489,26 @@ class ClientAccessTest {
     assertThat(page.named(fetch).topic(Operation.READ, "t")).isNull();
     assertThat(page.named("Subscribe").topic(Operation.READ, "t")).isNotNull();
     assertThat(access().named(fetch).topic(Operation.READ, "t")).isNotNull();
+  }
+
+  @Test
+  void shouldRevokeOnlyTheClientsOfAnEndedTicket() {
+    // given
+    Disconnects stored =
+        Disconnects.NONE.with(
+            List.of(new Disconnects.Disconnect(Disconnects.issuerOfTicket("alice"), "ended", 0)));
+
+    for (String id : List.of("ended", "other", "")) {
+      Identity owner =
+          new Identity(ALICE, Identity.NEVER, null, null, null, Set.of(), TicketHolder.NONE, id);
+      Client client = new Client(owner, "10.0.0.1", AccessImage.EMPTY, journal);
+      client.checkTicket(Disconnects.NONE);
+
+      // when
+      client.checkTicket(stored);
+
+      // then
+      assertThat(client.isRevoked(AccessImage.EMPTY, time)).as(id).isEqualTo(id.equals("ended"));
+    }
   }
 }

@@ -63,7 +63,8 @@ final class TicketSessionTest {
         null,
         KEY,
         Set.of(),
-        subject.isEmpty() ? TicketHolder.NONE : new TicketHolder(subject, 1_000, 0));
+        subject.isEmpty() ? TicketHolder.NONE : new TicketHolder(subject, 1_000, 0),
+        "id");
   }
 
   private SessionFixture.Client page(String subject) {

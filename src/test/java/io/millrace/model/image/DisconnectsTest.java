@@ -103,4 +103,30 @@ class DisconnectsTest {
         .mapToObj(i -> new Disconnect(issuer.apply(i), "user" + i, 200 + i))
         .toList();
   }
+
+  @Test
+  void shouldKeepTicketsEndedWhenTheyAreMerged() {
+    for (int users : List.of(1, 20_000)) {
+      // given
+      List<Disconnect> ends = logouts(i -> Disconnects.issuerOfTicket("u" + i % users), 10_005);
+
+      // when
+      Disconnects full = Disconnects.NONE.with(ends);
+
+      // then
+      assertThat(ends)
+          .allMatch(end -> full.endsTicket(end.issuer().substring(1), end.subject(), end.timeMs()));
+      assertThat(full.endsTicket("u0", "newer", ends.get(100).timeMs())).isFalse();
+    }
+  }
+
+  @Test
+  void shouldSpareTicketsWithoutASubjectWhenSubjectsAreMerged() {
+    for (String issuer : List.of("shop", Disconnects.ANY_ISSUER)) {
+      Disconnects full = Disconnects.NONE.with(logouts(i -> issuer, 10_005));
+
+      assertThat(full.ends("shop", "anybody", 0)).isTrue();
+      assertThat(full.endsTicket("shop", "id", 0)).isFalse();
+    }
+  }
 }
