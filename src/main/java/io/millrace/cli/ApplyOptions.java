@@ -7,6 +7,7 @@ import io.millrace.cli.apply.Surroundings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.UserText;
+import io.millrace.model.image.MovedKeys;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -39,6 +40,12 @@ final class ApplyOptions {
   private boolean allowsDeletion;
 
   @Option(
+      names = "--force-partitions",
+      description =
+          "Also add partitions to compacted topics, which keep the old value of each key that moves.")
+  private boolean forcesPartitions;
+
+  @Option(
       names = "--password-dir",
       paramLabel = "DIR",
       description = "A directory with one password file per user, named after the user.")
@@ -50,7 +57,7 @@ final class ApplyOptions {
   private boolean isStrict;
 
   boolean isAnyGiven() {
-    return isStrict || prunes || allowsDeletion || passwords != null;
+    return isStrict || prunes || allowsDeletion || forcesPartitions || passwords != null;
   }
 
   ClusterFile read(List<Path> paths) {
@@ -108,9 +115,17 @@ final class ApplyOptions {
     plan.lines().forEach(out::println);
     String changes = plan.size() + (plan.size() == 1 ? " change" : " changes");
     boolean isRefused = !plan.deletions().isEmpty() && !allowsDeletion;
+    boolean movesKeys = !plan.movedKeys().isEmpty() && !forcesPartitions;
     if (dryRun) {
-      out.println("would make " + changes + (isRefused ? ", but only with --allow-deletion" : ""));
+      String flags =
+          (isRefused ? " --allow-deletion" : "") + (movesKeys ? " --force-partitions" : "");
+      out.println("would make " + changes + (flags.isEmpty() ? "" : ", but only with" + flags));
       return ExitCode.DIFFERS;
+    } else if (movesKeys) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "nothing was changed, since %s; to continue, add --force-partitions"
+              .formatted(MovedKeys.reason(plan.movedKeys().get(0))));
     } else if (isRefused) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,

@@ -84,7 +84,10 @@ final class TopicCommand extends CommandGroup {
               names = {"--dry-run", "--validate-only"},
               description = "Validate the request without creating anything.")
           boolean validateOnly,
-      @Option(names = "--if-not-exists", description = "Skip topics that already exist.")
+      @Option(
+              names = "--if-not-exists",
+              description =
+                  "Skip topics that already exist, unless they have fewer partitions or retain less.")
           boolean ifNotExists,
       @Mixin OutputOption output)
       throws InterruptedException {
@@ -101,16 +104,16 @@ final class TopicCommand extends CommandGroup {
                         : admin.createTopic(
                             name, partitions, replicationFactor, given, validateOnly))
                 .map(TopicChange::partitions);
+        if (count.isEmpty()) {
+          ExistingTopic.check(admin, name, partitions, given).ifPresent(err()::println);
+        }
         if (output.isJson()) {
           json.add(creation(name, count, validateOnly));
         } else if (count.isEmpty()) {
           print("exists: " + name);
         } else {
-          print(
-              (validateOnly ? "could be created: " : "created: ")
-                  + name
-                  + " with "
-                  + counted(count.get()));
+          String done = validateOnly ? "could be created" : "created";
+          print("%s: %s with %s".formatted(done, name, counted(count.get())));
         }
       }
     } finally {
@@ -303,6 +306,11 @@ final class TopicCommand extends CommandGroup {
               description =
                   "The new number of replicas per partition. Surplus replicas are deleted.")
           Optional<Integer> replicationFactor,
+      @Option(
+              names = "--force",
+              description =
+                  "Add partitions to a compacted topic too. It keeps the old value of each key that moves.")
+          boolean force,
       @Mixin DeletionOptions deletion)
       throws InterruptedException {
     Map<String, String> changes = settings == null ? Map.of() : new LinkedHashMap<>(settings);
@@ -332,19 +340,19 @@ final class TopicCommand extends CommandGroup {
         print(topic + " has replication factor " + replicationFactor.get());
       }
       if (partitions != 0) {
-        print(
-            "%s has %s"
-                .formatted(
-                    topic,
-                    counted(
-                        AdminSession.await(session.admin().createPartitions(name, partitions))
-                            .partitions())));
-        if (Terminal.showsOutput()) {
-          err()
-              .println(
-                  "Keys may have moved. 'millrace topic split' adds partitions and keeps each key's order.");
-        }
+        addPartitions(session.admin(), name, partitions, force);
       }
+    }
+  }
+
+  private void addPartitions(Admin admin, TopicName name, int total, boolean force)
+      throws InterruptedException {
+    TopicChange grown = AdminSession.await(admin.createPartitions(name, total, force));
+    print("%s has %s".formatted(name, counted(grown.partitions())));
+    if (Terminal.showsOutput()) {
+      err()
+          .println(
+              "Keys may have moved. 'millrace topic split' adds partitions and keeps each key's order.");
     }
   }
 

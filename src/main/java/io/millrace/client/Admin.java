@@ -30,6 +30,7 @@ import io.millrace.protocol.stream.message.DescribeKeyHistory;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
+import io.millrace.protocol.stream.message.ForcePartitions;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.KeyHistoryDescribed;
 import io.millrace.protocol.stream.message.ListOffsets;
@@ -186,9 +187,28 @@ public final class Admin {
     return change(id -> new AlterTopic(id, name.value(), given));
   }
 
-  /** Adds partitions to a topic until it has {@code totalPartitions}. */
+  /**
+   * Adds partitions to a topic until it has {@code totalPartitions}. A compacted topic refuses that
+   * with POLICY_VIOLATION.
+   */
   public Future<TopicChange> createPartitions(TopicName name, int totalPartitions) {
     return change(id -> new CreatePartitions(id, name.value(), totalPartitions));
+  }
+
+  /**
+   * As {@link #createPartitions(TopicName, int)}.
+   *
+   * @param force whether to add them to a compacted topic too, which then keeps the old value of
+   *     each key that moves
+   */
+  public Future<TopicChange> createPartitions(TopicName name, int totalPartitions, boolean force) {
+    // A broker without the feature refuses nothing.
+    return (force ? requests.isSupported(Features.FORCE_PARTITIONS) : Future.succeededFuture(false))
+        .compose(
+            forces ->
+                forces
+                    ? change(id -> new ForcePartitions(id, name.value(), totalPartitions))
+                    : createPartitions(name, totalPartitions));
   }
 
   /**

@@ -108,6 +108,12 @@ public final class BlockingAdmin implements AutoCloseable {
     return BlockingCalls.await(admin().createPartitions(name, totalPartitions));
   }
 
+  /** Waits for {@link Admin#createPartitions(TopicName, int, boolean)}. */
+  public TopicChange createPartitions(TopicName name, int totalPartitions, boolean force)
+      throws InterruptedException {
+    return BlockingCalls.await(admin().createPartitions(name, totalPartitions, force));
+  }
+
   /** Waits for {@link Admin#splitTopic(TopicName, int, boolean, boolean)}. */
   public SplitReport splitTopic(TopicName name, int fromPartitions, boolean dryRun, boolean force)
       throws InterruptedException {

@@ -5,6 +5,7 @@ import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.config.RequestSizes;
@@ -38,7 +39,8 @@ final class TopicSettingRules {
    */
   Map<String, String> changes(
       MetadataState state, TopicName name, SettingValues now, Map<String, String> requested) {
-    Map<String, String> changes = now.effective(PresenceTopics.completed(now, requested));
+    Map<String, String> changes =
+        now.effective(PresenceTopics.completed(now, AutomaticIdWindow.completed(now, requested)));
     if (StateTopics.holdsState(name, now) || StateTopics.holdsState(name, now.with(changes))) {
       keepState(name, now, changes);
     }

@@ -115,10 +115,15 @@ public final class MessageIds {
       Partition partition, AppendOrigin origin, ByteBuffer batch) {
     boolean hasIds = origin == AppendOrigin.MESSAGE_IDS;
     if (partition.messageIds() == null) {
-      return hasIds
-          ? BatchResult.failed(
-              ErrorCode.INVALID_REQUEST, TopicSettings.withoutMessageIds(partition.name().topic()))
-          : null;
+      if (!hasIds) {
+        return null;
+      }
+      // The writer's node can know of an automatic window before this one does.
+      return BatchResult.failed(
+          partition.settings().isGiven(TopicSettings.MESSAGE_ID_WINDOW_MS)
+              ? ErrorCode.INVALID_REQUEST
+              : ErrorCode.THROTTLED,
+          TopicSettings.withoutMessageIds(partition.name().topic()));
     }
     return !hasIds && MessageStamp.isStamped(batch, batch.position())
         ? BatchResult.failed(

@@ -12,7 +12,6 @@ import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.model.Removal.Trim;
 import io.millrace.model.TimeSource;
 import io.millrace.model.link.MirrorImage;
-import io.millrace.model.link.MirrorState;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.PromotionMarker;
 import io.millrace.replication.LeaderReplica;
@@ -144,11 +143,7 @@ public final class PartitionMirror {
       // The transaction has no record here, and a refused marker would be sent for ever.
       return new BatchResult(ErrorCode.NONE, "", -1, -1, -1, partition.leaderEpoch());
     }
-    boolean endsSoon =
-        mirror.state() == MirrorState.PROMOTING || mirror.state() == MirrorState.FAILING_OVER;
-    return BatchResult.failed(
-        endsSoon ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.POLICY_VIOLATION,
-        mirror.refusal(partition.name().topic()));
+    return BatchResult.failed(mirror.writeError(), mirror.refusal(partition.name().topic()));
   }
 
   /**

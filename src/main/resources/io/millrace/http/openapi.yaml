@@ -2806,6 +2806,7 @@ components:
         partitions: {type: integer}
         replicationFactor: {type: integer}
         settings: {$ref: '#/components/schemas/SettingChanges'}
+        force: {type: boolean, default: false, description: Adds partitions to a compacted topic too. It then keeps the old value of each key that moves.}
         validateOnly: {type: boolean, default: false}
     TopicPartition:
       type: object
@@ -2903,7 +2904,7 @@ components:
       required: [results]
       properties:
         results: {type: array, items: {$ref: '#/components/schemas/WrittenRange'}}
-        idempotencyChecked: {type: boolean, description: Only with Idempotency-Key. False if the topic has no message.id.window.ms.}
+        idempotencyChecked: {type: boolean, description: Only with Idempotency-Key. False if the topic has message.id.window.ms=0.}
         duplicate: {type: boolean, description: Only if the key was checked. Whether earlier requests had stored all records.}
         rejected: {type: integer, description: Only with onInvalid=skip. The number of dropped events.}
         rejectedReason: {type: string, description: The line and the error of one dropped event.}

@@ -115,6 +115,8 @@ final class SplitFeaturesTest {
           row("records that name their partition", WARNS).causes(SplitRisk.NAMED_PARTITIONS),
           row("forwarders that keep `partition`", WARNS).causes(SplitRisk.FORWARDER),
           row("`ifEndOffset` with a partition", WARNS).causes(SplitRisk.NAMED_END_OFFSET),
+          row("message ids with the automatic window", WARNS)
+              .settings("message.id.window.automatic=true"),
           row("`ifEndOffset` without a partition", NEEDS_FORCE).causes(SplitRisk.END_OFFSET),
           row("readers of chosen partitions", NEEDS_FORCE).causes(SplitRisk.CHOSEN_PARTITIONS),
           row("Java producers with a custom partitioner or `acks=0`", NEEDS_FORCE)
@@ -132,7 +134,7 @@ final class SplitFeaturesTest {
               .settings("key.index.enable=true")
               .causes(SplitObstacle.KEY_INDEX),
           row("presence", REFUSES).settings("presence.enable=true").causes(SplitObstacle.PRESENCE),
-          row("message ids", REFUSES)
+          row("message ids with a window that you have set", REFUSES)
               .settings("message.id.window.ms=1000")
               .causes(SplitObstacle.MESSAGE_IDS),
           row("queues with key order", REFUSES),

@@ -119,9 +119,9 @@ final class MessageIdsIT {
   }
 
   @Test
-  void shouldSayThatATopicWithoutAWindowChecksNothing() throws Exception {
+  void shouldSayThatATopicWithAWindowOfZeroChecksNothing() throws Exception {
     // given
-    http.post("/v1/topics/plain", JsonObject.of("partitions", 1));
+    create("plain", 1, "message.id.window.ms", "0");
     write("plain/records", "a", PAID);
 
     // when

@@ -1,6 +1,7 @@
 package io.millrace.cli.apply;
 
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +45,7 @@ public final class Plan {
   private final Set<String> notes = new TreeSet<>();
   private final List<Change> changes = new ArrayList<>();
   private final List<String> deletions = new ArrayList<>();
+  private final List<TopicName> movedKeys = new ArrayList<>();
   private final Map<String, SettingValues> topics = new HashMap<>();
 
   Plan(boolean prunes, boolean isDryRun) {
@@ -112,6 +114,15 @@ public final class Plan {
 
   void addDeletion(String sentence) {
     deletions.add("! " + sentence);
+  }
+
+  void onMovedKeys(TopicName topic) {
+    movedKeys.add(topic);
+  }
+
+  /** The compacted topics that get more partitions. */
+  public List<TopicName> movedKeys() {
+    return List.copyOf(movedKeys);
   }
 
   void noteTopic(String name, SettingValues afterwards) {

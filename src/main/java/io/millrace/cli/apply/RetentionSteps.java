@@ -51,7 +51,7 @@ record RetentionSteps(
     return losses;
   }
 
-  private SettingValues before() {
+  SettingValues before() {
     return unchanged(oldDefaults);
   }
 

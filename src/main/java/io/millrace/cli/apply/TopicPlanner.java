@@ -12,6 +12,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The planner of changes to topics: it checks each, and finds those that delete records. */
@@ -112,7 +114,7 @@ final class TopicPlanner {
     SettingChanges own =
         plan.settings("topic " + topic.name(), present.settings(), withPinned(topic, present));
     if (topic.partitions() != NOT_GIVEN && topic.partitions() != present.partitions().size()) {
-      addPartitions(topic, present);
+      addPartitions(topic, present, own);
     }
     if (topic.replicas() != NOT_GIVEN && topic.replicas() != TopicsSection.replicas(present)) {
       changeReplicas(topic, TopicsSection.replicas(present));
@@ -132,6 +134,12 @@ final class TopicPlanner {
         && "true".equals(wanted.computeIfAbsent(tiered, absent -> "true"))) {
       wanted.computeIfAbsent(policy, present.settings()::get);
       wanted.computeIfAbsent(TopicSettings.REMOTE_BACKUP_ONLY.name(), present.settings()::get);
+    }
+    String window = TopicSettings.MESSAGE_ID_WINDOW_MS.name();
+    if (present.settings().entrySet().containsAll(AutomaticIdWindow.REQUEST.entrySet())
+        && !wanted.containsKey(window)) {
+      wanted.computeIfAbsent(window, present.settings()::get);
+      AutomaticIdWindow.REQUEST.forEach(wanted::putIfAbsent);
     }
     String index = TopicSettings.KEY_INDEX_ENABLE.name();
     if ("true"
@@ -166,7 +174,7 @@ final class TopicPlanner {
         .ifPresent(warnings -> warnings.forEach(plan::warn));
   }
 
-  private void addPartitions(Topic topic, TopicDetails present) {
+  private void addPartitions(Topic topic, TopicDetails present, SettingChanges own) {
     YamlValue at = topic.source().require(PARTITIONS);
     int now = present.partitions().size();
     if (topic.partitions() < now) {
@@ -182,6 +190,12 @@ final class TopicPlanner {
     }
     requireNoMirror(topic);
     at.run(() -> count(now, topic.partitions()));
+    RetentionSteps steps = new RetentionSteps(topic.name(), own, oldDefaults, newDefaults);
+    boolean movesKeys =
+        Stream.of(steps.before(), steps.after()).anyMatch(TieredTopics::isCompacted);
+    if (movesKeys) {
+      plan.onMovedKeys(topic.name());
+    }
     // A key index that the same file turns on fixes the number, so this comes before any settings.
     Plan.Stage stage =
         topic.settings().containsKey(TopicSettings.KEY_INDEX_ENABLE.name())
@@ -194,7 +208,7 @@ final class TopicPlanner {
         List.of(
             SettingChanges.line(PARTITIONS, now, topic.partitions())
                 + " (new records of a key may go to another partition)"),
-        () -> admin.createPartitions(topic.name(), topic.partitions()).await());
+        () -> admin.createPartitions(topic.name(), topic.partitions(), movesKeys).await());
   }
 
   private void changeReplicas(Topic topic, int now) {

@@ -21,6 +21,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.LiveSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
@@ -122,6 +123,14 @@ public final class ControllerAccess implements CommandClient {
         .execute(
             new ControllerCommand.StoreDisconnect(issuer, subject, control.time().wallClockMs()))
         .mapEmpty();
+  }
+
+  /**
+   * Gives the {@link AutomaticIdWindow} to a topic that the client may write to. That needs no
+   * further permission.
+   */
+  public Future<?> giveIdWindow(TopicImage topic) {
+    return control.metadata().alterTopic(topic.name(), AutomaticIdWindow.REQUEST);
   }
 
   /** Asks for the effect of moves on disks, which changes nothing. */

@@ -15,6 +15,7 @@ import io.millrace.model.SplitReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.BrokerImage;
@@ -195,12 +196,17 @@ public final class SplitAdmin {
             .toList();
   }
 
-  private List<String> notChecked(Reports<TopicClientsReport> clients) {
+  private List<String> notChecked(TopicImage topic, Reports<TopicClientsReport> clients) {
     List<String> all = new ArrayList<>(NEVER_SEEN);
     clients.missing().stream()
         .filter(this::isDown)
         .forEach(node -> all.add("the clients of node %s, which is down".formatted(node.value())));
     Set<String> warnings = new LinkedHashSet<>();
+    if (topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS) > 0) {
+      warnings.add(
+          "writers with message ids: a write from before the split that is retried after it can be"
+              + " stored again, or fail with MESSAGE_ID_REUSED");
+    }
     clients
         .byNode()
         .forEach(
@@ -253,6 +259,6 @@ public final class SplitAdmin {
                         : -1)
             .toList(),
         unordered(clients),
-        notChecked(clients));
+        notChecked(topic, clients));
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.endpoint.admin;
 import io.millrace.model.ShellCommand;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.image.TopicImage;
@@ -72,7 +73,8 @@ record SplitAlternatives(TopicImage topic, SettingValues values, boolean showsSe
   }
 
   private String addPartitions() {
-    return alter("--partitions " + doubled());
+    return alter(
+        "--partitions " + doubled() + (TieredTopics.isCompacted(values) ? " --force" : ""));
   }
 
   private String alter(String options) {

@@ -3,6 +3,7 @@ package io.millrace.endpoint.http;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.ProduceRecords;
@@ -31,7 +32,9 @@ final class IdempotencyKeys {
     if (!context.request().headers().contains(HEADER)) {
       return false;
     }
-    boolean hasWindow = topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS) > 0;
+    boolean hasWindow =
+        topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS) > 0
+            || AutomaticIdWindow.isDue(topic.settings(), loop.image().metadataVersion());
     context.put(CHECKED, hasWindow);
     if (!hasWindow) {
       loop.services().journal().refusals().uncheckedIds().onWrite(topic.name().value());

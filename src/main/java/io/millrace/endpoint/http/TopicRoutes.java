@@ -26,6 +26,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.image.MovedKeys;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.image.TopicImage;
@@ -201,6 +202,7 @@ final class TopicRoutes implements HttpRoutes {
     int factor = body.integer("replicationFactor", -1);
     Map<String, String> settings = body.texts("settings");
     boolean validateOnly = body.bool("validateOnly", false);
+    boolean force = body.bool("force", false);
     body.refuseOthers();
     if (partitions < 0 && factor == -1 && settings.isEmpty()) {
       throw new StreamException(
@@ -212,6 +214,10 @@ final class TopicRoutes implements HttpRoutes {
     }
     if (partitions >= 0 || factor != -1) {
       access.require(ALTER, TOPIC, name.value());
+    }
+    if (partitions >= 0 && !force) {
+      TopicImage topic = topic(context, ALTER, access);
+      MovedKeys.refuse(topic, broker.ofTopic(name, topic.settings().with(settings)), partitions);
     }
     if (validateOnly) {
       if (factor != -1) {

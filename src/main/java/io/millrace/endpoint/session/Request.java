@@ -9,6 +9,7 @@ import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.RestoreCluster;
 import io.millrace.protocol.stream.message.RestoreRecords;
 import io.millrace.protocol.stream.message.RestoreTopic;
+import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import java.util.function.Function;
 import org.apache.avro.specific.SpecificRecord;
@@ -129,5 +130,29 @@ public final class Request {
     }
     session.loop().meters(message).onEnd(session.loop().nowNanos() - beganNanos);
     session.requestEnded(sizeBytes);
+  }
+
+  /**
+   * Handles a message again after a step, or answers it with the step's failure. Its session reads
+   * no other message until then.
+   */
+  public static void repeatAfter(
+      Future<?> step, StreamSession session, SpecificRecord message, ByteBuf frame) {
+    session.requestBegan(0, true);
+    frame.retain();
+    session.pauseUntil(
+        step.andThen(
+            done -> {
+              try {
+                if (done.succeeded()) {
+                  session.handle(message, frame);
+                } else {
+                  session.fail(message, done.cause());
+                }
+              } finally {
+                frame.release();
+                session.requestEnded(0);
+              }
+            }));
   }
 }

@@ -279,7 +279,16 @@ public final class TopicSettings {
           .notInKafka()
           .withoutBrokerDefault()
           .doc(
-              "How long a retry with the same message id or Idempotency-Key is not stored again; 0 for no check.");
+              "How long a retry with the same message id or Idempotency-Key is not stored again; 0 for no check. If not set, the first id sets 5 minutes.");
+  public static final Setting<Boolean> MESSAGE_ID_WINDOW_AUTOMATIC =
+      Setting.bool("message.id.window.automatic", false)
+          .in(RECORDS)
+          .since(Feature.AUTOMATIC_ID_WINDOW)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
+          .doc(
+              "Whether the first write with an id has set message.id.window.ms. Such a window does not block a split.");
 
   public static final Setting<Boolean> PRESENCE_ENABLE =
       Setting.bool("presence.enable", false)

@@ -38,7 +38,8 @@ public enum SplitObstacle {
       return Optional.of(KEY_INDEX);
     } else if (isCompacted(values)) {
       return Optional.of(COMPACTION);
-    } else if (values.get(TopicSettings.MESSAGE_ID_WINDOW_MS) > 0) {
+    } else if (values.get(TopicSettings.MESSAGE_ID_WINDOW_MS) > 0
+        && !values.get(TopicSettings.MESSAGE_ID_WINDOW_AUTOMATIC)) {
       return Optional.of(MESSAGE_IDS);
     }
     return Optional.empty();

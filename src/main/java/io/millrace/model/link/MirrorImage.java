@@ -1,5 +1,6 @@
 package io.millrace.model.link;
 
+import io.millrace.model.ErrorCode;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
@@ -140,6 +141,13 @@ public record MirrorImage(
   public boolean hasOwnRetention() {
     return overridden.contains(TopicSettings.RETENTION_MS.name())
         || overridden.contains(TopicSettings.RETENTION_BYTES.name());
+  }
+
+  /** The error of a client's write, which may be retried if the mirroring is about to end. */
+  public ErrorCode writeError() {
+    return state == MirrorState.PROMOTING || state == MirrorState.FAILING_OVER
+        ? ErrorCode.NOT_LEADER_OR_FOLLOWER
+        : ErrorCode.POLICY_VIOLATION;
   }
 
   /** The reason for refusing a change of this mirror's records or partitions. */

@@ -183,6 +183,9 @@ public final class Features {
   /** The server knows producePlaced and splitTopic, and the client wants partitionAncestors. */
   public static final String SPLITS = "splits";
 
+  /** The server knows forcePartitions. */
+  public static final String FORCE_PARTITIONS = "forcePartitions";
+
   /** The server knows describeSplits. */
   public static final String SPLIT_BOUNDARIES = "splitBoundaries";
 

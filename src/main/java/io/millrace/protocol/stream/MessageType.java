@@ -69,6 +69,7 @@ import io.millrace.protocol.stream.message.Erased;
 import io.millrace.protocol.stream.message.ErasureDescribed;
 import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
+import io.millrace.protocol.stream.message.ForcePartitions;
 import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.GetHistory;
@@ -311,6 +312,7 @@ public enum MessageType {
   ALTER_TOPIC(AlterTopic.class, 0xe3d32f8e0d776460L),
   ALTER_REPLICATION_FACTOR(AlterReplicationFactor.class, 0x66ba43df99124fd1L),
   CREATE_PARTITIONS(CreatePartitions.class, 0x7cdc5d252d13f364L),
+  FORCE_PARTITIONS(ForcePartitions.class, 0x876fb1018515f1aaL),
   TOPIC_CHANGED(TopicChanged.class, 0x018aa2ad5e562044L),
   DELETE_RECORDS(DeleteRecords.class, 0x2b38e7ff367a5b3fL),
   RECORDS_DELETED(RecordsDeleted.class, 0x8892787f5272f535L),

@@ -64,6 +64,7 @@ class AccessControlTest {
           "'type':'storeLink','name':'old','settings':{},'create':true",
           "'type':'switchLink','name':'old','state':'PAUSED','topics':['?']",
           "'type':'createPartitions','topic':'?','totalPartitions':9",
+          "'type':'forcePartitions','topic':'?','totalPartitions':9",
           "'type':'createReplicatedTopic','topic':'?','replicationFactor':1",
           "'type':'createTopic','topic':'?'",
           "'type':'deleteGroup','group':'g'",

@@ -144,6 +144,7 @@ final class ConnectionHandlers {
                 Features.MESSAGE_IDS,
                 Features.SPLITS,
                 Features.SPLIT_BOUNDARIES,
+                Features.FORCE_PARTITIONS,
                 Features.METADATA_VERSION,
                 Features.START_RULE,
                 Features.TICKET_CHANGES,

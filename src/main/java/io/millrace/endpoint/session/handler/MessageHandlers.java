@@ -92,6 +92,7 @@ import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.Erase;
 import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
+import io.millrace.protocol.stream.message.ForcePartitions;
 import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.GetHistory;
 import io.millrace.protocol.stream.message.GetHistoryBetween;
@@ -273,6 +274,7 @@ public final class MessageHandlers implements MessageDispatcher {
         Needs.to(ALTER, TOPIC),
         TopicHandlers::alterReplicationFactor);
     add(CreatePartitions.class, Needs.to(ALTER, TOPIC), TopicHandlers::createPartitions);
+    add(ForcePartitions.class, Needs.to(ALTER, TOPIC), TopicHandlers::forcePartitions);
     add(
         CreateReplicatedTopic.class,
         Needs.to(CREATE, TOPIC).or(CREATE, CLUSTER),

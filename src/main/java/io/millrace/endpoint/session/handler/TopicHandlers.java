@@ -14,7 +14,9 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
+import io.millrace.model.access.Operation;
 import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.image.MovedKeys;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
@@ -28,6 +30,7 @@ import io.millrace.protocol.stream.message.DeleteTopic;
 import io.millrace.protocol.stream.message.DescribeKeyHistory;
 import io.millrace.protocol.stream.message.DescribeSplits;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
+import io.millrace.protocol.stream.message.ForcePartitions;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.KeyHistoryDescribed;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
@@ -136,8 +139,18 @@ final class TopicHandlers {
         topic -> DescribedTopics.topicChanged(message.getRequestId(), topic));
   }
 
-  /** Adds partitions to a topic. */
+  /** Adds partitions to a topic that is not compacted. */
   static Call<?> createPartitions(SessionLoop loop, CreatePartitions message, ClientAccess access) {
+    TopicImage topic = access.requireTopic(Operation.ALTER, message.getTopic());
+    MovedKeys.refuse(topic, loop.settings().ofTopic(topic), message.getTotalPartitions());
+    return forcePartitions(
+        loop,
+        new ForcePartitions(
+            message.getRequestId(), message.getTopic(), message.getTotalPartitions()),
+        access);
+  }
+
+  static Call<?> forcePartitions(SessionLoop loop, ForcePartitions message, ClientAccess access) {
     TopicName name = new TopicName(message.getTopic());
     return new Call<>(
         () -> access.controller().createPartitions(name, message.getTotalPartitions()),

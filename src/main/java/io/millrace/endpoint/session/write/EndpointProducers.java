@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,33 +42,29 @@ public final class EndpointProducers {
     return node.messageIds;
   }
 
-  EndpointProducer of(PartitionId partition) {
-    return byPartition.computeIfAbsent(
-        partition, missing -> new EndpointProducer(loop, this, missing, false));
+  /** The producer for a part. Those with message ids have their own. */
+  EndpointProducer of(TopicImage topic, PlainPart part) {
+    boolean hasId = part.messageId() != null;
+    return (hasId ? ofMessageIds : byPartition)
+        .computeIfAbsent(
+            topic.partitionId(part.partition),
+            missing -> new EndpointProducer(loop, this, missing, hasId));
   }
 
   /** Queues the records of a request for one partition. */
   void add(TopicImage topic, PlainPart part, @Nullable MessageId id) {
-    PartitionId partition = topic.partitionId(part.partition);
     part.identify(id);
-    if (id != null || part.condition() != null) {
-      part.partitionCount =
-          TopicSplits.NO_COUNT; // Both are checked in the partition that was chosen.
+    if (part.condition() != null) {
+      part.partitionCount = TopicSplits.NO_COUNT; // It is checked in the partition that was chosen.
     }
-    if (id == null && splits.holds(topic, part)) {
-      return;
+    if (!splits.holds(topic, part)) {
+      of(topic, part).add(part);
     }
-    EndpointProducer producer =
-        id == null
-            ? of(partition)
-            : ofMessageIds.computeIfAbsent(
-                partition, missing -> new EndpointProducer(loop, this, missing, true));
-    producer.add(part);
   }
 
   /** True if a producer of the topic has records whose placement a split has outdated. */
   boolean hasStale(TopicId topic, IntPredicate isStale) {
-    return byPartition.entrySet().stream()
+    return Stream.concat(byPartition.entrySet().stream(), ofMessageIds.entrySet().stream())
         .anyMatch(
             each -> each.getKey().topicId().equals(topic) && each.getValue().hasStale(isStale));
   }

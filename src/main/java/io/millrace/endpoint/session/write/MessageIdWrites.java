@@ -1,12 +1,18 @@
 package io.millrace.endpoint.session.write;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.Acks;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicId;
+import io.millrace.model.config.AutomaticIdWindow;
+import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.MirrorImage;
 import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProduceIf;
@@ -14,15 +20,20 @@ import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.record.MessageStamp;
 import io.netty.buffer.ByteBuf;
+import io.vertx.core.Future;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The handler of produceWithId. It runs as a produceRecords or a produceIf whose parts have the id.
+ * The first one to a topic without a window waits for the {@link AutomaticIdWindow}.
  *
  * <p>Threading: its loop's event loop.
  */
 public final class MessageIdWrites {
   private final EndpointProducers producers;
+  private final Map<TopicId, Future<?>> askedWindows = new HashMap<>();
 
   public MessageIdWrites(EndpointProducers producers) {
     this.producers = producers;
@@ -32,13 +43,20 @@ public final class MessageIdWrites {
       StreamSession session, ProduceWithId message, ByteBuf frame, ClientAccess access) {
     List<PlainRecord> records = message.getRecords();
     TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), records);
-    if (topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS) == 0) {
+    SessionLoop loop = session.loop();
+    boolean getsWindow = AutomaticIdWindow.isDue(topic.settings(), loop.image().metadataVersion());
+    if (!getsWindow && topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS) == 0) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, TopicSettings.withoutMessageIds(topic.name()));
     } else if (records.isEmpty()) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "produceWithId has no records");
     }
     MessageId id = MessageId.of(access.identity(), message.getMessageId());
+    if (getsWindow) {
+      requireWritable(topic);
+      Request.repeatAfter(askForWindow(access, topic), session, message, frame);
+      return;
+    }
     if (access.identity().holder().isNamed()) {
       var share =
           new MessageIdShares.Share(
@@ -47,7 +65,7 @@ public final class MessageIdWrites {
               topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS));
       // An id takes memory in each partition that its records may go to.
       int ids = Math.min(records.size(), topic.partitions().size());
-      producers.messageIds().take(share, ids, session.loop().nowNanos());
+      producers.messageIds().take(share, ids, loop.nowNanos());
     }
     records.forEach(MessageIdWrites::removeCopiedStamps);
     if (message.getIfKeyOffset() != null || message.getIfEndOffset() != null) {
@@ -64,6 +82,29 @@ public final class MessageIdWrites {
         new ProduceRecords(
             message.getRequestId(), message.getTopic(), records, -1, message.getTimeoutMs());
     new PlainRequest(session, producers, plain, topic, Acks.ALL).begin(frame, id);
+  }
+
+  /** A write that is certain to fail must not change its topic. */
+  private static void requireWritable(TopicImage topic) {
+    MirrorImage mirror = topic.readOnlyMirror().orElse(null);
+    if (mirror != null) {
+      throw new StreamException(mirror.writeError(), mirror.refusal(topic.name()));
+    } else if (StateTopics.holdsState(topic.name(), topic.settings())) {
+      throw new StreamException(
+          ErrorCode.INVALID_TOPIC,
+          StateTopics.describe(topic.name()) + "; clients cannot write to it");
+    }
+  }
+
+  /** All writes of the loop share one request for a topic. */
+  private Future<?> askForWindow(ClientAccess access, TopicImage topic) {
+    Future<?> asked = askedWindows.get(topic.id());
+    if (asked == null) {
+      asked = access.controller().giveIdWindow(topic);
+      askedWindows.put(topic.id(), asked);
+      asked.onComplete(done -> askedWindows.remove(topic.id()));
+    }
+    return asked;
   }
 
   private static ProduceIf conditional(ProduceWithId message) {

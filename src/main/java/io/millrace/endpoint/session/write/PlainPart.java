@@ -55,6 +55,7 @@ final class PlainPart {
   private @Nullable MessageId messageId;
   private long content;
   private int repeated;
+  private boolean hasNewPieces;
   private boolean isInDoubt;
   private int deferrals;
   private long actualOffset = -1;
@@ -155,7 +156,7 @@ final class PlainPart {
 
   /** Whether earlier requests had written all records. */
   boolean isDuplicate() {
-    return repeated == settled;
+    return repeated == settled && !hasNewPieces;
   }
 
   /** Records that were put back may have been written by an attempt without a result. */
@@ -241,12 +242,14 @@ final class PlainPart {
           .computeIfAbsent(target, first -> new PlainPart(first, acks, deadlineNanos, join))
           .add(record, indexes.get(at));
     }
-    if (isKeptTogether && pieces.size() > 1) {
+    // The rest of a message would begin again with the stamp of its first batch.
+    if ((isKeptTogether && pieces.size() > 1) || (messageId != null && taken > 0)) {
       failed(ErrorCode.STALE_PARTITION_COUNT, ErrorCode.STALE_PARTITION_COUNT.sentence());
       return List.of();
     }
     for (PlainPart piece : pieces.values()) {
       piece.number = number;
+      piece.identify(messageId);
       piece.partitionCount = count;
       piece.isKeptTogether = isKeptTogether;
     }
@@ -259,6 +262,7 @@ final class PlainPart {
     }
     for (PlainPart piece : pieces) {
       ranges.addAll(piece.ranges);
+      hasNewPieces |= !piece.isDuplicate();
       if (error == ErrorCode.NONE || piece.error == ErrorCode.UNKNOWN_OUTCOME) {
         error = piece.error;
         reason = piece.reason;

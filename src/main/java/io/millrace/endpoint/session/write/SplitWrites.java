@@ -98,7 +98,7 @@ final class SplitWrites {
           topic.splits().isStale(part.partitionCount)
               ? part.divide(count, producers::settled)
               : List.of(part);
-      pieces.forEach(piece -> producers.of(topic.partitionId(piece.partition)).add(piece));
+      pieces.forEach(piece -> producers.of(topic, piece).add(piece));
     }
   }
 

@@ -1,0 +1,43 @@
+package io.millrace.model.config;
+
+import static io.millrace.model.config.TopicSettings.MESSAGE_ID_WINDOW_AUTOMATIC;
+import static io.millrace.model.config.TopicSettings.MESSAGE_ID_WINDOW_MS;
+
+import io.millrace.model.Feature;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The window that a topic without one gets from its first write with a message id. Topics whose
+ * writers send no ids have none, and pay nothing.
+ */
+public final class AutomaticIdWindow {
+  /** The change by which a node asks for it. It has no effect on a topic that has a window. */
+  public static final Map<String, String> REQUEST =
+      Map.of(MESSAGE_ID_WINDOW_AUTOMATIC.name(), "true");
+
+  private static final String WINDOW_MS = "300000";
+
+  private AutomaticIdWindow() {}
+
+  /** Whether a write with an id gives this window to a topic with these settings of its own. */
+  public static boolean isDue(SettingValues own, int metadataVersion) {
+    return !own.isGiven(MESSAGE_ID_WINDOW_MS) && Feature.AUTOMATIC_ID_WINDOW.isIn(metadataVersion);
+  }
+
+  /** The requested changes, with those that keep the window and its mark together. */
+  public static Map<String, String> completed(SettingValues now, Map<String, String> requested) {
+    String mark = MESSAGE_ID_WINDOW_AUTOMATIC.name();
+    Map<String, String> all = new LinkedHashMap<>(requested);
+    if (requested.containsKey(MESSAGE_ID_WINDOW_MS.name())) {
+      all.putIfAbsent(mark, "");
+    } else if (requested.equals(REQUEST)) {
+      if (now.isGiven(MESSAGE_ID_WINDOW_MS)) {
+        all.remove(mark);
+      } else {
+        all.put(MESSAGE_ID_WINDOW_MS.name(), WINDOW_MS);
+      }
+    }
+    return all;
+  }
+}
