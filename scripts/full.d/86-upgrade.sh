@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A cluster of each release is upgraded node by node under load: two nodes, back again while the third still is of that release,
-# then all three. Nothing acknowledged may be missing or twice, and nothing is written by hand. Then each node gets a second Kafka listener.
+# then all three. Nothing acknowledged may be missing or twice, and nothing is written by hand. From 0.10.0, a table must keep
+# its row, and a stopped group its offset. Then each node gets a second Kafka listener.
 #
 # Environment: RELEASE, the commit of one release instead of all; RELEASED_JAR, its jar (built from the commit if this is not set);
 # RATE (500) values a second; BASE_PORT (25000); UPGRADE_LIMIT_MS (10000), the longest time without an acknowledgement.
@@ -65,6 +66,34 @@ transfers() {
 # offers_queues yes|no|blocked
 offers_queues() { queue_program QueueOffer "$(addresses kafka 1 2 3)" "$1"; }
 
+has_earlier_defaults() { [[ $RELEASE == e30b40a ]]; }
+
+# bill: the next five records of a group that is stopped in between.
+bill() { scripts/millrace consume -b "$(bootstrap 1 2 3)" bills --group billing --from earliest --max 5 --format raw | xargs; }
+
+# pay: what node 1 answers to a write with an id.
+pay() { ask 1 /v1/topics/payments/records -H 'Content-Type: application/json' -H 'Idempotency-Key: payment-17' --data '{"value":"paid"}'; }
+
+checks_ids() { [[ $(pay | jq .duplicate) == true ]]; }
+keeps_rows() { [[ $(ask 1 /v1/topics/names | jq -r '.settings["retention.ms"]') == -1 ]]; }
+
+# use_defaults: a table, a stopped group and a topic for ids, all with default settings.
+use_defaults() {
+  post /v1/topics/names '{"settings":{"key.index.enable":"true"}}' >/dev/null
+  post /v1/topics/names/records '{"key":"ann","value":"first"}' >/dev/null
+  post /v1/topics/payments '{"partitions":1}' >/dev/null
+  post /v1/topics/bills '{"partitions":1}' >/dev/null
+  post /v1/topics/bills/records "$(seq 20 | jq -cs 'map({value: tostring})')" >/dev/null
+  check_defaults '1 2 3 4 5'
+}
+
+# check_defaults VALUES: the row is there, and the group continues with these values.
+check_defaults() {
+  [[ $(ask 1 /v1/topics/names/keys/ann | jq -r '.record.value // .value') == first ]]
+  [[ $(bill) == "$1" ]]
+  say "the table has its row, and the group continues with $1"
+}
+
 outside() { echo "127.0.0.1:$(($(node_port "$1" bus) + 1))"; }
 
 # tells ADDRESSES: whether each of these Kafka listeners names just these brokers.
@@ -119,8 +148,13 @@ if lacks_queues; then
   post /v1/topics/$TAKEN '{"partitions":1}' >/dev/null
   post /v1/topics/$TAKEN/records '[{"value":"before"}]' >/dev/null
 fi
+if has_earlier_defaults; then use_defaults; fi
 
 for i in 1 2; do run_as "$current" "$i"; done
+if has_earlier_defaults; then
+  check_defaults '6 7 8 9 10'
+  [[ $(pay | jq .idempotencyChecked) == false ]]
+fi
 post /v1/topics/notices '{"partitions":1}' >"$NODES_DIR/notices.json"
 if lacks_queues; then
   await_that 10 'a change of the replication factor is refused' answers_factor UNSUPPORTED_VERSION
@@ -137,6 +171,7 @@ else
   transfers mixed-transfers
 fi
 for i in 2 1; do run_as "$RELEASED_JAR" "$i"; done
+if has_earlier_defaults; then check_defaults '11 12 13 14 15'; fi
 for i in 1 2 3; do run_as "$current" "$i"; done
 say "$(shares 1)"
 
@@ -145,6 +180,11 @@ await_that 60 'transactions are offered' answers_transactions written
 await_that 10 'the replication factor can be changed' answers_factor changed
 await_that 10 'a topic can be protected' answers_protection changed
 transfers transfers
+if has_earlier_defaults; then
+  await_that 10 'the table has stored its retention' keeps_rows
+  await_that 10 'message ids are checked' checks_ids
+  check_defaults '16 17 18 19 20'
+fi
 
 if lacks_queues; then
   offers_queues blocked
