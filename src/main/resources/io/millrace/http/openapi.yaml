@@ -508,7 +508,7 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: '#/components/schemas/TopicChange'}, example: {settings: {retention.ms: '86400000'}}}
+          application/json: {schema: {$ref: '#/components/schemas/TopicAlteration'}, example: {settings: {retention.ms: '86400000'}}}
       responses:
         '200':
           description: The topic, or with validateOnly what the new settings would delete.
@@ -2800,13 +2800,20 @@ components:
           additionalProperties: {$ref: '#/components/schemas/TopicSetting'}
           description: Not in lists, and only for a client that may describe them.
         mirror: {$ref: '#/components/schemas/MirrorOrigin'}
-    TopicChange:
+    TopicAlteration:
       type: object
       properties:
         partitions: {type: integer}
         replicationFactor: {type: integer}
         settings: {$ref: '#/components/schemas/SettingChanges'}
         force: {type: boolean, default: false, description: Adds partitions to a compacted topic too. It then keeps the old value of each key that moves.}
+        validateOnly: {type: boolean, default: false}
+    TopicChange:
+      type: object
+      properties:
+        partitions: {type: integer}
+        replicationFactor: {type: integer}
+        settings: {$ref: '#/components/schemas/SettingChanges'}
         validateOnly: {type: boolean, default: false}
     TopicPartition:
       type: object
