@@ -75,7 +75,7 @@ bill() { scripts/millrace consume -b "$(bootstrap 1 2 3)" bills --group billing 
 pay() { ask 1 /v1/topics/payments/records -H 'Content-Type: application/json' -H 'Idempotency-Key: payment-17' --data '{"value":"paid"}'; }
 
 checks_ids() { [[ $(pay | jq .duplicate) == true ]]; }
-keeps_rows() { [[ $(ask 1 /v1/topics/names | jq -r '.settings["retention.ms"]') == -1 ]]; }
+keeps_rows() { [[ $(scripts/millrace topic describe -b "$(bootstrap 1 2 3)" names) == *retention.ms=-1* ]]; }
 
 # use_defaults: a table, a stopped group and a topic for ids, all with default settings.
 use_defaults() {
