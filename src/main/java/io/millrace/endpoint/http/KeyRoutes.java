@@ -210,7 +210,7 @@ final class KeyRoutes implements HttpRoutes {
               .put("partition", gap.partition())
               .put("fromOffset", JsonReply.number(gap.offset()))
               .put("toOffset", JsonReply.number(gap.nextOffset()))
-              .put("cause", gap.cause()));
+              .put("cause", gap.cause().text()));
     }
     JsonObject rest =
         new JsonObject()

@@ -20,10 +20,10 @@ public record StartPosition(
     @Nullable Skipped skipped,
     long endOffset) {
   /** The first offset and the cause of a gap that ends at a start position. */
-  public record Skipped(long fromOffset, String cause) {}
+  public record Skipped(long fromOffset, GapCause cause) {}
 
   /** The same start, with a gap for the offsets from this one on, if there are any. */
-  public StartPosition afterGap(long fromOffset, String cause) {
+  public StartPosition afterGap(long fromOffset, GapCause cause) {
     Skipped gap = fromOffset < offset ? new Skipped(fromOffset, cause) : null;
     return new StartPosition(offset, leaderEpoch, proven, commonEndOffset, gap, endOffset);
   }

@@ -18,8 +18,12 @@ import org.jspecify.annotations.Nullable;
  *   BEHIND -- a block is filtered --> SCANNING --> BEHIND
  *   BEHIND -- read failed, retriable --> RETRYING -- after a delay --> BEHIND
  *   BEHIND -- another leader answers --> RETRYING -- its log is compared --> BEHIND
- *   any -- topic deleted, or reading failed permanently --> ENDED
+ *   any -- topic deleted, or reading failed permanently --> ENDED -- a seek --> BEHIND
  * </pre>
+ *
+ * <p>Any other transition throws an {@link IllegalStateException}. A cursor leaves TAILING only
+ * after its shared reader has released it. The end of a stream can come within any write, so an
+ * ended cursor ignores the steps that its caller still takes.
  */
 public final class StreamCursor {
   /** How the cursor is read. */
@@ -28,7 +32,15 @@ public final class StreamCursor {
     TAILING,
     SCANNING,
     RETRYING,
-    ENDED
+    ENDED;
+
+    private boolean leadsTo(State next) {
+      return switch (next) {
+        case BEHIND, ENDED -> true;
+        case TAILING, SCANNING -> this == BEHIND;
+        case RETRYING -> this == BEHIND || this == RETRYING;
+      };
+    }
   }
 
   /** A reader that cursors share: a broadcast or a shared scan. */
@@ -105,27 +117,38 @@ public final class StreamCursor {
     this.position = position;
   }
 
+  private void enter(State next) {
+    if (state == State.ENDED && (next == State.BEHIND || next == State.RETRYING)) {
+      return;
+    } else if (reader != null || !state.leadsTo(next)) {
+      throw new IllegalStateException(
+          "the cursor of %s is %s%s, and cannot become %s"
+              .formatted(name(), state, reader == null ? "" : " in a shared reader", next));
+    }
+    state = next;
+  }
+
   public void toBehind() {
-    state = State.BEHIND;
+    enter(State.BEHIND);
   }
 
   public void toScanning() {
-    state = State.SCANNING;
+    enter(State.SCANNING);
   }
 
   public void toRetrying() {
-    state = State.RETRYING;
+    enter(State.RETRYING);
   }
 
   public void toTailing() {
-    state = State.TAILING;
+    enter(State.TAILING);
     seenEndOffset = position;
     slow = false;
     heldRounds = 0;
   }
 
   public void toEnded() {
-    state = State.ENDED;
+    enter(State.ENDED);
     if (rows != null) {
       rows.close();
     }
@@ -136,7 +159,9 @@ public final class StreamCursor {
     reader = shared;
   }
 
+  /** Sets its position, from which it can be read again if it had ended. */
   public void startAt(StartPosition start) {
+    state = state == State.ENDED ? State.BEHIND : state;
     position = start.offset();
     leaderEpoch = start.leaderEpoch();
     proven = start.proven();
@@ -145,7 +170,7 @@ public final class StreamCursor {
 
   /** Makes it a cursor that had caught up at its position when it was folded. */
   public void restore(int epoch, boolean isProven) {
-    state = State.TAILING;
+    enter(State.TAILING);
     leaderEpoch = epoch;
     proven = isProven;
     endOffset = position;
@@ -223,7 +248,7 @@ public final class StreamCursor {
 
   /** Begins to wait after a failure, and returns the number of this backoff. */
   public int toBackoff() {
-    state = State.RETRYING;
+    enter(State.RETRYING);
     failures++;
     return ++backoffs;
   }

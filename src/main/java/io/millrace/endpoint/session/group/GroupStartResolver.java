@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.group;
 import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.endpoint.session.FirstAttempt;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.StartPosition;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.read.RecordStream;
@@ -254,7 +255,7 @@ final class GroupStartResolver {
             (id, end) ->
                 past.isStartKept() && first < end.offset()
                     ? StartPosition.at(first)
-                    : end.afterGap(first, "reset"));
+                    : end.afterGap(first, GapCause.RESET));
       }
     }
     if (unknown.isEmpty()) {
@@ -269,7 +270,7 @@ final class GroupStartResolver {
                 oldest.forEach(
                     (partition, first) ->
                         positions.computeIfPresent(
-                            partition, (id, end) -> end.afterGap(first.offset(), "reset"))))
+                            partition, (id, end) -> end.afterGap(first.offset(), GapCause.RESET))))
         .map(positions);
   }
 

@@ -209,7 +209,9 @@ final class KeyHandlers {
         decoded.stream().map(Buffer::toString).toList(),
         page.gaps().stream()
             .map(
-                gap -> new HistoryGap(gap.partition(), gap.offset(), gap.nextOffset(), gap.cause()))
+                gap ->
+                    new HistoryGap(
+                        gap.partition(), gap.offset(), gap.nextOffset(), gap.cause().text()))
             .toList(),
         page.previous(),
         page.next(),

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.read;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionTransport;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.RecordsBodies;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.model.StreamException;
@@ -72,7 +73,7 @@ final class JsonDelivery {
       stream.tokens.addTo(cursor, range.nextOffset(), frame);
     } catch (StreamException e) {
       frame.release();
-      stream.gap(cursor, records.skipDamaged(), "damaged");
+      stream.gap(cursor, records.skipDamaged(), GapCause.DAMAGED);
       return;
     } catch (RuntimeException e) {
       frame.release();

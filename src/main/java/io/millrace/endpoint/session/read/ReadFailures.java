@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.read;
 import static io.millrace.endpoint.session.cursor.StreamCursor.State.RETRYING;
 
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.LeaderChange;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.model.Backoff;
@@ -115,7 +116,7 @@ final class ReadFailures {
     if (removed) {
       onDeletedRecords(cursor, result.logStartOffset());
     }
-    String cause = removed ? "retention" : "reset";
+    GapCause cause = removed ? GapCause.RETENTION : GapCause.RESET;
     switch (stream.options.whenOutOfRange()) {
       case EARLIEST -> stream.gap(cursor, result.logStartOffset(), cause);
       case LATEST -> stream.gap(cursor, result.lastStableOffset(), cause);
@@ -135,7 +136,7 @@ final class ReadFailures {
           "the log was truncated; the records read before are unchanged only up to offset ";
       end(cursor, ErrorCode.OFFSET_OUT_OF_RANGE, reason + commonEndOffset);
     } else {
-      stream.gap(cursor, commonEndOffset, "truncation");
+      stream.gap(cursor, commonEndOffset, GapCause.TRUNCATION);
     }
   }
 

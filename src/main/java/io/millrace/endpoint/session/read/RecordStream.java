@@ -10,6 +10,7 @@ import io.millrace.endpoint.session.Pace;
 import io.millrace.endpoint.session.SessionTransport;
 import io.millrace.endpoint.session.SharedBody;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.StartPosition;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.tail.SharedFilters;
@@ -421,7 +422,7 @@ public final class RecordStream implements Subscriber {
   }
 
   /** Moves the position and reports to the client which offsets are skipped or repeated. */
-  public void gap(StreamCursor cursor, long toOffset, String cause) {
+  public void gap(StreamCursor cursor, long toOffset, GapCause cause) {
     boolean back = toOffset < cursor.position();
     session.send(gapOf(cursor, cursor.position(), toOffset, cause));
     cursor.moveTo(toOffset);
@@ -435,13 +436,14 @@ public final class RecordStream implements Subscriber {
     }
   }
 
-  Gap gapOf(StreamCursor cursor, long from, long to, String cause) {
-    return new Gap(id, cursor.topic().value(), cursor.partition().partition(), from, to, cause);
+  Gap gapOf(StreamCursor cursor, long from, long to, GapCause cause) {
+    return new Gap(
+        id, cursor.topic().value(), cursor.partition().partition(), from, to, cause.text());
   }
 
   /** Removes a partition whose topic was deleted, and tells the client. */
   public void onDeleted(StreamCursor cursor) {
-    session.send(gapOf(cursor, cursor.position(), -1, "deleted"));
+    session.send(gapOf(cursor, cursor.position(), -1, GapCause.DELETED));
     drop(cursor);
     if (cursors.all().stream()
         .noneMatch(other -> other.topicIdText().equals(cursor.topicIdText()))) {

@@ -4,6 +4,7 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.LeaderChange;
 import io.millrace.endpoint.session.cursor.StartPosition;
 import io.millrace.endpoint.session.cursor.StreamCursor;
@@ -151,7 +152,8 @@ public final class StartResolver {
   private Future<Map<PartitionId, StartPosition>> findOffsetZero(List<StreamCursor> cursors) {
     if (hasDefaultPolicyOfLatest) {
       return find(new StartSpec.Earliest(), cursors)
-          .onSuccess(found -> found.replaceAll((id, oldest) -> oldest.afterGap(0, "retention")));
+          .onSuccess(
+              found -> found.replaceAll((id, oldest) -> oldest.afterGap(0, GapCause.RETENTION)));
     }
     Map<PartitionId, StartPosition> positions = new LinkedHashMap<>();
     cursors.forEach(cursor -> positions.put(cursor.partition(), StartPosition.at(0)));

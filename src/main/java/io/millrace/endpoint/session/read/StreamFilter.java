@@ -6,6 +6,7 @@ import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.ScanMemory;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.cursor.TableCursor;
 import io.millrace.endpoint.session.search.MatchSearch;
@@ -181,7 +182,7 @@ final class StreamFilter {
       return;
     }
     if (filtered.damagedEndOffset() >= 0) {
-      stream.gap(cursor, filtered.damagedEndOffset(), "damaged");
+      stream.gap(cursor, filtered.damagedEndOffset(), GapCause.DAMAGED);
     }
     if (cursor.table() != null
         && cursor.table().nextWanted(cursor.position()) > cursor.position()) {

@@ -16,6 +16,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SharedOffsets;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.feed.ReplicaReads;
 import io.millrace.endpoint.session.tail.Broadcasts;
@@ -453,7 +454,7 @@ final class StreamReader {
       if (cursor.table() != null
           && cursor.table().mayMissTombstone(result, read, cursor.position())) {
         cursor.table().onAtEnd(loop.nowNanos());
-        stream.gap(cursor, cursor.position(), "compaction");
+        stream.gap(cursor, cursor.position(), GapCause.COMPACTION);
       }
       slice = loop.visible(stream.session().isolation(), result, read);
     } catch (IOException e) {
@@ -471,13 +472,13 @@ final class StreamReader {
     } else if (stream.skips(cursor)) {
       slice.release();
       cursor.onSkippedToEnd();
-      stream.gap(cursor, Math.max(cursor.position(), result.lastStableOffset()), "skipped");
+      stream.gap(cursor, Math.max(cursor.position(), result.lastStableOffset()), GapCause.SKIPPED);
     } else if (unfinished != null || !stream.mayRead()) {
       slice.release();
     } else if (filter == null) {
       cursor.onServedBy(result.leaderEpoch());
       if (slice.baseOffset() > cursor.position()) {
-        stream.gap(cursor, slice.baseOffset(), "compaction");
+        stream.gap(cursor, slice.baseOffset(), GapCause.COMPACTION);
       }
       RecordSlice shared = stream.shared.recent.share(stream.session(), cursor, slice);
       if (shared == null) {

@@ -4,6 +4,7 @@ import io.millrace.bus.client.KeyClient;
 import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.LiveViews;
 import io.millrace.endpoint.session.cursor.StartPosition;
 import io.millrace.endpoint.session.cursor.StreamCursor;
@@ -149,7 +150,7 @@ public final class TableStart {
     }
     stream.open();
     if (resets) {
-      stream.cursors.all().forEach(cursor -> stream.gap(cursor, cursor.position(), "reset"));
+      stream.cursors.all().forEach(cursor -> stream.gap(cursor, cursor.position(), GapCause.RESET));
       stream.cursors.identifyTable(identity);
     }
   }

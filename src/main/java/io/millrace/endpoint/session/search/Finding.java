@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.search;
 
 import io.millrace.bus.client.LatestRecord;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
 
@@ -48,7 +49,7 @@ public sealed interface Finding {
    * @param cause {@code retention}, {@code damaged}, or {@code truncation}, for which the next
    *     offset is the lower one
    */
-  record Missing(int partition, long offset, long nextOffset, String cause) implements Finding {
+  record Missing(int partition, long offset, long nextOffset, GapCause cause) implements Finding {
     @Override
     public int sizeBytes() {
       return OVERHEAD_BYTES;

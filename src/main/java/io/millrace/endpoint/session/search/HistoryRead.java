@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.search;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.LeaderChange;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
@@ -193,7 +194,7 @@ public final class HistoryRead extends TopicSearch {
             ? endOffset
             : saved == null ? end.logStartOffset() : saved.nextOffset();
     if (LeaderChange.hasTruncated(position, commonEndOffset)) {
-      gaps.add(new Finding.Missing(id.partition(), position, commonEndOffset, "truncation"));
+      gaps.add(new Finding.Missing(id.partition(), position, commonEndOffset, GapCause.TRUNCATION));
       position = commonEndOffset;
     }
     // A transaction whose marker a power loss took is open again until its coordinator repeats it.

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.search;
 
 import io.millrace.endpoint.session.Scan;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.StartPosition;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.model.OffsetResult;
@@ -97,7 +98,9 @@ public final class LastMatches {
 
     StartPosition start() {
       StartPosition start = StartPosition.at(startOffset);
-      return state == State.INCOMPLETE ? start.afterGap(end.logStartOffset(), "incomplete") : start;
+      return state == State.INCOMPLETE
+          ? start.afterGap(end.logStartOffset(), GapCause.INCOMPLETE)
+          : start;
     }
   }
 

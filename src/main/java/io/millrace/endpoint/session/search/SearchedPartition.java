@@ -2,6 +2,7 @@ package io.millrace.endpoint.session.search;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.Scan;
+import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.model.PartitionId;
@@ -129,7 +130,8 @@ final class SearchedPartition {
   /** Skips the offsets that retention has removed. Going backward, they are simply the end. */
   void onLogStart(long logStartOffset) {
     if (!isBackward && fromOffset < logStartOffset) {
-      findings.add(new Finding.Missing(id.partition(), fromOffset, logStartOffset, "retention"));
+      findings.add(
+          new Finding.Missing(id.partition(), fromOffset, logStartOffset, GapCause.RETENTION));
       heldBytes += Finding.OVERHEAD_BYTES;
     }
     fromOffset = Math.max(fromOffset, logStartOffset);
@@ -217,7 +219,7 @@ final class SearchedPartition {
         first = end;
       } else {
         end = nextOffset;
-        add(new Finding.Missing(id.partition(), scanned, nextOffset, "damaged"));
+        add(new Finding.Missing(id.partition(), scanned, nextOffset, GapCause.DAMAGED));
       }
       scanned = end;
     }
