@@ -142,7 +142,8 @@ public final class StreamCursor {
 
   public void toTailing() {
     enter(State.TAILING);
-    seenEndOffset = position;
+    // A filtered cursor joins a shared scan before it has reached the end.
+    seenEndOffset = position < endOffset ? Math.min(seenEndOffset, endOffset) : position;
     slow = false;
     heldRounds = 0;
   }
@@ -226,10 +227,11 @@ public final class StreamCursor {
   /** Notes that its shared reader has sent it back to its stream. */
   public void onDismissed(boolean mustScanAlone) {
     scansAlone = mustScanAlone;
-    // It has not been too slow for records that it has only just asked for.
+    // It has not been too slow for records that it has only just asked for. But the rounds count
+    // for a reader that has once been at the end.
     if (position < endOffset) {
       slow = false;
-      heldRounds = 0;
+      heldRounds = hasSeenEnd() ? heldRounds : 0;
     }
   }
 

@@ -2,14 +2,17 @@ package io.millrace.endpoint.session.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.endpoint.session.Pace;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.UrlOptions;
 import io.millrace.filter.Query;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Credit;
+import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Subscribe;
 import java.util.Collections;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,54 @@ final class SkippingStreamTest {
 
     // then
     assertThat(reader.all().size()).isEqualTo(2_000);
+  }
+
+  @Test
+  void shouldSkipWithAFilterOnALinkThatStaysSlow() {
+    // given
+    Subscribe skipping = SessionFixture.subscribe(1, "t", "latest");
+    skipping.put("onSlow", "skip");
+    var page =
+        fixture.byUrl(
+            skipping,
+            Query.of("key = 'k'", null),
+            new UrlOptions(65_536, UrlOptions.Tokens.PERIODIC));
+    fixture.tasks.runAll();
+    AtomicInteger refusals = new AtomicInteger();
+    page.transport.pace =
+        new Pace() {
+          @Override
+          public boolean hasRoom() {
+            return refusals.get() < 2;
+          }
+
+          @Override
+          public boolean hasRoomAtEnd(long sizeBytes) {
+            refusals.incrementAndGet();
+            return false;
+          }
+        };
+
+    // when the link fills while the reader returns to the end
+    fixture.broker.appendKeyed(topic, 0, "k=first");
+    while (refusals.get() == 0) {
+      fixture.tasks.waiting.remove(0).run();
+    }
+    fixture.broker.appendKeyed(topic, 0, "k=second");
+    for (int round = 0; round < 3; round++) {
+      burst();
+      fixture.pass(SharedReads.PROGRESS_MS);
+    }
+    page.transport.pace = Pace.UNLIMITED;
+    page.session.onWritable();
+    fixture.tasks.runAll();
+
+    // then
+    assertThat(page.transport.take())
+        .filteredOn(Gap.class::isInstance)
+        .singleElement()
+        .asString()
+        .contains("skipped");
   }
 
   private FilteredReader open(String start) {
