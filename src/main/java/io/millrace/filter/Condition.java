@@ -1,5 +1,6 @@
 package io.millrace.filter;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,10 +46,15 @@ sealed interface Condition {
    * @param samples one literal of each type among them
    */
   record In(Field field, Set<Datum> literals, List<Datum> samples) implements OnField {
+    private static final int COMPACT_LITERALS = 64;
+
     static In of(Field field, List<Datum> literals) {
       Map<Class<?>, Datum> byType = new LinkedHashMap<>();
       literals.forEach(literal -> byType.putIfAbsent(literal.getClass(), literal));
-      return new In(field, Set.copyOf(literals), List.copyOf(byType.values()));
+      // The compact set probes linearly, which is slow for many keys that are numbered in a row.
+      Set<Datum> distinct =
+          literals.size() <= COMPACT_LITERALS ? Set.copyOf(literals) : new HashSet<>(literals);
+      return new In(field, distinct, List.copyOf(byType.values()));
     }
 
     @Override

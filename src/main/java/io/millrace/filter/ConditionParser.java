@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   and        = operand { AND operand }
  *   operand    = NOT operand | ( condition ) | field test | literal [NOT] IN field
  *   field      = key steps | value steps | header . name | timestamp
- *   test       = operator literal | [NOT] IN ( literal { , literal } )
+ *   test       = operator literal | [NOT] IN ( [ literal { , literal } ] )
  *              | [NOT] STARTS WITH text | IS [NOT] NULL
  *              | [NOT] LIKE text | [NOT] BETWEEN literal AND literal
  *   operator   = "=" | != | &lt;&gt; | &lt; | &lt;= | &gt; | &gt;=
@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConditionParser {
   static final int MAX_COMPARISONS = 64;
+  static final int MAX_LISTED = 5_000;
 
   /** The limit of tests that may read a whole field, however short their literal is. */
   static final int MAX_SCANS = 16;
@@ -38,6 +39,7 @@ final class ConditionParser {
   private final QueryText text;
   private int comparisons;
   private int scans;
+  private int listed;
   private int levels;
 
   private ConditionParser(QueryText text) {
@@ -50,11 +52,12 @@ final class ConditionParser {
    * @throws StreamException INVALID_REQUEST
    */
   static Condition parse(String where) {
-    QueryText text = new QueryText("where", where);
+    QueryText text = QueryText.withLists("where", where);
     Condition condition = text.isAtEnd() ? Condition.ALWAYS : new ConditionParser(text).or();
     if (!text.isAtEnd()) {
       throw text.expected("AND, OR or the end");
     }
+    text.requireShort(where.length());
     return condition;
   }
 
@@ -164,6 +167,7 @@ final class ConditionParser {
   private Condition like(Field field) {
     int start = text.position();
     String pattern = string();
+    text.requireShort(text.position());
     if (PREFIX.matcher(pattern).matches()) {
       // The index of a shared reader can look a prefix up.
       return new Condition.StartsWith(
@@ -190,10 +194,18 @@ final class ConditionParser {
   private Condition in(Field field) {
     text.require("(", "( and a list of literals");
     List<Datum> literals = new ArrayList<>();
-    do {
-      literals.add(literal(field));
-    } while (text.take(","));
-    text.require(")", "a comma or )");
+    text.requireShort(text.position());
+    if (!text.take(")")) {
+      do {
+        if (++listed > MAX_LISTED) {
+          throw text.invalid(
+              text.position(), "expected at most " + MAX_LISTED + " literals in all lists");
+        }
+        literals.add(literal(field));
+      } while (text.take(","));
+      text.require(")", "a comma or )");
+    }
+    text.onListRead();
     return Condition.In.of(field, literals);
   }
 

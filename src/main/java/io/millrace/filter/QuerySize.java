@@ -2,6 +2,7 @@ package io.millrace.filter;
 
 import io.millrace.model.keys.KeyRanges;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ public record QuerySize(int ownBytes, int maxTerms) {
   private static final int QUERY_BYTES = 400;
   private static final int COMPARISON_BYTES = 50;
   private static final int LITERAL_BYTES = 130;
+  private static final int HASHED_BYTES = 40;
   private static final int RANGE_BYTES = 70;
   private static final int LIKE_BYTES = 450;
 
@@ -46,6 +48,9 @@ public record QuerySize(int ownBytes, int maxTerms) {
   private static int bytesOf(Condition condition) {
     return COMPARISON_BYTES
         + (condition instanceof Condition.Like ? LIKE_BYTES : 0)
+        + (condition instanceof Condition.In in && in.literals() instanceof HashSet
+            ? in.literals().size() * HASHED_BYTES
+            : 0)
         + literalsOf(condition).stream()
             .mapToInt(one -> LITERAL_BYTES + (one instanceof Datum.Text text ? text.length() : 0))
             .sum()

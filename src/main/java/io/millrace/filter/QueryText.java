@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueryText {
   static final int MAX_BYTES = 2_048;
+  private static final int MAX_BYTES_WITH_LISTS = 512 << 10;
   static final int MAX_LEVELS = 16;
   private static final int MAX_SHOWN = 20;
   private static final int MAX_INDEX_DIGITS = 9;
@@ -23,23 +24,52 @@ final class QueryText {
   private final String parameter;
   private final String text;
   private int at;
+  private int countedEnd;
+  private int shortBytes;
 
   /**
    * @param parameter its name, for errors
    * @throws StreamException INVALID_REQUEST if it is too long
    */
   QueryText(String parameter, String text) {
+    this(parameter, text, MAX_BYTES, "");
+  }
+
+  private QueryText(String parameter, String text, int maxBytes, String counted) {
     this.parameter = parameter;
     this.text = text;
-    CharBuffer chars = CharBuffer.wrap(text);
-    CoderResult result =
-        StandardCharsets.UTF_8.newEncoder().encode(chars, ByteBuffer.allocate(MAX_BYTES), true);
+    var unused = measure(0, text.length(), maxBytes, maxBytes + " bytes" + counted);
+  }
+
+  /** A text whose lists may be long. Its parser calls {@link #requireShort} for the other parts. */
+  static QueryText withLists(String parameter, String text) {
+    return new QueryText(parameter, text, MAX_BYTES_WITH_LISTS, " with its lists");
+  }
+
+  /** Counts the text up to a position toward the limit of the parts outside lists. */
+  void requireShort(int end) {
+    shortBytes +=
+        measure(countedEnd, end, MAX_BYTES - shortBytes, MAX_BYTES + " bytes besides its lists");
+    countedEnd = end;
+  }
+
+  /** Notes that a list has ended here. */
+  void onListRead() {
+    countedEnd = at;
+  }
+
+  /** The bytes of a part in UTF-8, which must not be more than the room. */
+  private int measure(int from, int end, int roomBytes, String limit) {
+    CharBuffer chars = CharBuffer.wrap(text, from, end);
+    ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(roomBytes, 4L * (end - from)));
+    CoderResult result = StandardCharsets.UTF_8.newEncoder().encode(chars, bytes, true);
     if (!result.isUnderflow()) {
       at = chars.position();
       throw result.isOverflow()
-          ? invalid(at, "expected the end, since a query may have " + MAX_BYTES + " bytes")
+          ? invalid(at, "expected the end, since a query may have " + limit)
           : expected("a whole Unicode character");
     }
+    return bytes.position();
   }
 
   /** The position of the next token. */

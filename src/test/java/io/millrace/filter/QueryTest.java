@@ -13,6 +13,9 @@ import io.millrace.record.StoredRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,7 +109,7 @@ final class QueryTest {
           value. > 1             | column 8: expected a name
           value[-1] = 1          | column 7: expected an index from 0
           (key = 'a'             | column 11: expected AND, OR or ), found the end
-          key IN ()              | column 9: expected a text
+          key IN (,)             | column 9: expected a text
           timestamp > '2001-01-01' | column 13: expected milliseconds since 1970, or a time with its zone
           """)
   void shouldRefuseWithColumnAndExpectation(String where, String message) {
@@ -126,6 +129,23 @@ final class QueryTest {
     List<Given> records = List.of(new Given(0, "k", "{\"at\":\"" + time + "\"}", null));
     assertThat(scan(Query.of("value.at > '2026-01-31T12:00:00Z'", null), records).records())
         .isEqualTo(later);
+  }
+
+  @Test
+  void shouldTakeAListOfNoneToFiveThousandKeys() {
+    String keys =
+        IntStream.range(0, 5_000)
+            .mapToObj(i -> "'" + new UUID(1, i) + "'")
+            .collect(Collectors.joining(", ", "key IN (", ")"));
+    Query all = Query.of(keys, null);
+
+    assertThat(all.listedKeys().orElseThrow()).hasSize(5_000);
+    assertThat(QuerySize.of(all, all.keyRanges().orElseThrow()).ownBytes()).isGreaterThan(1 << 20);
+    assertThat(scan(Query.of("key IN ()", null), RECORDS).records()).isZero();
+    assertThat(scan(Query.of("key NOT IN ( )", null), RECORDS).records()).isOne();
+    assertRefused(keys + " OR key IN (1)", null, "expected at most 5000 literals in all lists");
+    assertRefused("key IN ('" + "k".repeat(512 << 10) + "')", null, "524288 bytes with its lists");
+    assertRefused(keys + " OR key = '" + "k".repeat(2_048) + "'", null, "2048 bytes besides");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Scope;
 import io.millrace.model.access.TicketHolder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +30,9 @@ public final class TicketAdmin {
   private static final Logger LOG = LoggerFactory.getLogger(TicketAdmin.class);
   private static final int MAX_SECONDS = ClientLogins.TICKET_MAX_SECONDS;
   private static final int MAX_LABEL_LENGTH = 100;
+
+  /** A ticket travels in URLs, and each of its reads parses the condition again. */
+  private static final int MAX_WHERE_BYTES = 2_048;
 
   private static final Pattern SUBJECT =
       Pattern.compile("[^\\p{Cc}\\p{Cs}]{1," + TicketHolder.MAX_SUBJECT_LENGTH + "}");
@@ -160,6 +164,10 @@ public final class TicketAdmin {
     if (Query.of(where, null).isEverything()) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "where is empty; leave it out to allow all records");
+    } else if (where.getBytes(StandardCharsets.UTF_8).length > MAX_WHERE_BYTES) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "a ticket's where may have %s bytes, with its lists".formatted(MAX_WHERE_BYTES));
     }
     return where;
   }
