@@ -42,7 +42,7 @@ record SplitAlternatives(TopicImage topic, SettingValues values, boolean showsSe
       case PRESENCE ->
           "Move its clients to a topic with more partitions: '%s'".formatted(create(name -> true));
       case KEY_INDEX ->
-          "You can add partitions for new keys, if no Kafka producer writes to it. Stop its writers, and run: '%s && %s; %s'"
+          "You can add partitions for new keys, if no Kafka producer writes to it. Existing keys stay in their partitions, so this cannot help a fixed set of keys. Lookups and new tables are refused while the index is off. Stop its writers, and run: '%s && %s; %s'"
               .formatted(
                   alter("--config key.index.enable=false"),
                   addPartitions(),
