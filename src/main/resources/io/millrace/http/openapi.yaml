@@ -455,7 +455,7 @@ paths:
           in: query
           description: The largest message of several records. The default for JSON over WebSocket is 8192.
           schema: {type: integer, minimum: 1024, maximum: 1048576}
-        - {name: onSlow, in: query, schema: {type: string, enum: [wait, skip], default: wait}}
+        - {name: onSlow, in: query, schema: {type: string, enum: [wait, skip, latest], default: wait}}
         - name: onOutOfRange
           in: query
           schema: {type: string, enum: [earliest, latest, nearest, error], default: earliest}

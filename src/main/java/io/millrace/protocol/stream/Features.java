@@ -201,5 +201,8 @@ public final class Features {
   /** The client writes resume tokens itself, and wants tableOpened. */
   public static final String TABLE_TOKENS = "tableTokens";
 
+  /** The server takes onSlow {@code latest}. */
+  public static final String LATEST_ROWS = "latestRows";
+
   private Features() {}
 }

@@ -103,6 +103,14 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
       leaderEpoch++;
     }
 
+    /** Whether a batch has records that a key index takes. */
+    boolean isCommitted(ByteBuffer batch) {
+      long producer = BatchHeader.producerId(batch, 0);
+      return !BatchHeader.isControl(batch, 0)
+          && BatchHeader.baseOffset(batch, 0) < openFrom
+          && aborted.stream().noneMatch(one -> one.producerId() == producer);
+    }
+
     /** Appends a copy of a batch; its first offset. */
     public long append(ByteBuffer batch) {
       ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();

@@ -108,6 +108,9 @@ public final class FakeKeys implements KeyClient {
   private static Map<ByteBuffer, Long> latestOffsets(FakeBroker.Log log) {
     Map<ByteBuffer, Long> latest = new HashMap<>();
     for (ByteBuffer batch : log.batches) {
+      if (!log.isCommitted(batch)) {
+        continue;
+      }
       try (RecordReader record = RecordReader.of(batch, 0, 0)) {
         while (record.advance()) {
           latest.put(record.key(), record.value() == null ? -1 : record.offset());
@@ -121,7 +124,7 @@ public final class FakeKeys implements KeyClient {
     FakeBroker.Log log = broker.log(topic, partition);
     Map<ByteBuffer, Long> latest = latestOffsets(log);
     List<Long> offsets = keys.stream().map(key -> latest.getOrDefault(key, -1L)).toList();
-    return new KeyOffsets(partition, log.end, offsets);
+    return new KeyOffsets(partition, Math.min(log.end, log.openFrom), offsets);
   }
 
   @Override

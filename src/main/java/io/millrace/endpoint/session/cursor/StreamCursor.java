@@ -146,6 +146,10 @@ public final class StreamCursor {
     seenEndOffset = position < endOffset ? Math.min(seenEndOffset, endOffset) : position;
     slow = false;
     heldRounds = 0;
+    LatestRows latest = latestRows();
+    if (latest != null) {
+      latest.onShared(position);
+    }
   }
 
   public void toEnded() {
@@ -196,6 +200,10 @@ public final class StreamCursor {
   public void onAnswered(int epoch, long stableEndOffset) {
     leaderEpoch = Math.max(leaderEpoch, epoch);
     endOffset = stableEndOffset;
+    LatestRows latest = latestRows();
+    if (latest != null) {
+      latest.onRead(position, stableEndOffset, isInFirstPass());
+    }
   }
 
   /** Continues with a new leader, whose log has been compared with the position. */
@@ -301,6 +309,17 @@ public final class StreamCursor {
   /** Whether it is in the first pass of a table. */
   public boolean isInFirstPass() {
     return table != null && position < table.endOffset();
+  }
+
+  /** Null unless it is of a table with {@code onSlow=latest}. */
+  public @Nullable LatestRows latestRows() {
+    return table == null ? null : table.latest();
+  }
+
+  /** Whether its client has all rows, although it may never reach the end. */
+  public boolean hasAllRows() {
+    LatestRows latest = latestRows();
+    return latest != null && latest.isCompleteAt(position);
   }
 
   /** See {@link LeaderChange#isLater}. */

@@ -48,6 +48,9 @@ public final class TableCursor {
   private static final int LIST_BYTES = 150;
   private static final int LISTED_ROW_BYTES = 64;
 
+  /** The heap for the {@link LatestRows} of all partitions of a topic: about 20,000 keys. */
+  private static final int LATEST_BYTES = 4 << 20;
+
   private final SessionLoop loop;
   private final Supplier<TopicImage> topic;
   private final int partition;
@@ -59,6 +62,7 @@ public final class TableCursor {
   private OptionalLong atEndNanos = OptionalLong.empty();
 
   private boolean isRoom;
+  private @Nullable LatestRows latest;
 
   /** A table that the client has had up to its position, unless it is begun or continued. */
   public TableCursor(SessionLoop loop, Supplier<TopicImage> topic, int partition) {
@@ -67,8 +71,19 @@ public final class TableCursor {
     this.partition = partition;
   }
 
+  /** Lets it leave out outdated records whenever it is behind after its first pass. */
+  public TableCursor keepingLatest() {
+    latest = new LatestRows(this::find, LATEST_BYTES / topic.get().partitions().size());
+    return this;
+  }
+
+  /** Null unless it has {@code onSlow=latest}. */
+  @Nullable LatestRows latest() {
+    return latest;
+  }
+
   public int heapBytes() {
-    return heapBytes;
+    return heapBytes + (latest == null ? 0 : latest.heapBytes());
   }
 
   /**

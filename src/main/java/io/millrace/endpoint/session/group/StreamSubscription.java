@@ -84,11 +84,15 @@ public final class StreamSubscription implements OpenStream {
     topics.refuseMisspelt(start);
     int id = message.getStreamId();
     this.cursors = new StreamCursors(id, topics, limits.maxPartitions());
-    this.stream =
-        new RecordStream(
-            session, reads, id, StreamOptions.of(message, selfGranting), cursors, access);
+    StreamOptions reading = StreamOptions.of(message, selfGranting);
+    this.stream = new RecordStream(session, reads, id, reading, cursors, access);
     Query query = topics.withinTicket(asked == null ? Query.EVERYTHING : asked);
     boolean isTable = TableStart.isWanted(message, start, topics);
+    if (reading.keepsLatest() && !isTable) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "onSlow 'latest' needs the start table; other streams can wait or skip");
+    }
     boolean hasVersion = schemaVersion != ContentDecoder.AS_WRITTEN;
     if (hasVersion && topics.names().size() != 1) {
       throw new StreamException(
@@ -102,7 +106,8 @@ public final class StreamSubscription implements OpenStream {
             Object source = sourceOf(message, session.isolation(), isTable);
             resolved = stream.filterBy(resolved, source, asked != null || hasVersion, isTable);
           }
-          table = isTable ? new TableStart(session, reads, message, topics, resolved) : null;
+          table =
+              isTable ? new TableStart(session, reads, message, topics, resolved, reading) : null;
         };
     this.refilter = hasVersion ? filter : null;
     try {
@@ -252,7 +257,12 @@ public final class StreamSubscription implements OpenStream {
   /** Reports why new partitions cannot be read, once and not with every image. */
   private void addNew() {
     try {
-      cursors.addMissing().forEach(stream::toBehind);
+      for (StreamCursor added : cursors.addMissing()) {
+        if (table != null) {
+          table.onAdded(added);
+        }
+        stream.toBehind(added);
+      }
       refusal = null;
     } catch (StreamException e) {
       if (refusal == null) {

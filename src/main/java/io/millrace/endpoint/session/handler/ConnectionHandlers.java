@@ -147,6 +147,7 @@ final class ConnectionHandlers {
                 Features.FORCE_PARTITIONS,
                 Features.METADATA_VERSION,
                 Features.START_RULE,
+                Features.LATEST_ROWS,
                 Features.TICKET_CHANGES,
                 Features.AUTH));
     if (loop.image().supports(Feature.PERSONAL_TICKETS)) {

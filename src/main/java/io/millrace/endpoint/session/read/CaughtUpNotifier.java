@@ -12,7 +12,8 @@ import java.util.List;
 
 /**
  * The notifier that tells a stream's client when nothing is left to read, once each time the stream
- * catches up.
+ * catches up. A table with {@code onSlow=latest} may never get there, so it is first told when it
+ * has all rows.
  *
  * <p>Threading: its session's.
  */
@@ -21,6 +22,7 @@ final class CaughtUpNotifier {
   private final StreamCursors cursors;
   private boolean behind = true;
   private int timesAtEnd;
+  private boolean hasTold;
 
   CaughtUpNotifier(RecordStream stream) {
     this.stream = stream;
@@ -55,7 +57,8 @@ final class CaughtUpNotifier {
   }
 
   private boolean isAtEnd() {
-    return cursors.unfolded().stream().allMatch(c -> c.isAtEnd() || isLeftOut(c));
+    return cursors.unfolded().stream()
+        .allMatch(c -> c.isAtEnd() || isLeftOut(c) || (!hasTold && c.hasAllRows()));
   }
 
   /** A table is complete only with all its partitions. */
@@ -71,7 +74,11 @@ final class CaughtUpNotifier {
   private void tell(int time, List<RecordTimes.Start> starts, List<RecordTimes.Found> found) {
     if (!stream.isOpen() || behind || time != timesAtEnd) {
       return;
+    } else if (stream.options.keepsLatest() && stream.isInBatch()) {
+      behind = true;
+      return;
     }
+    hasTold = true;
     long nowMs = stream.session().loop().time().wallClockMs();
     long lag = 0;
     long oldestMs = nowMs;

@@ -4,6 +4,7 @@ import static io.millrace.endpoint.session.cursor.StreamCursor.State.RETRYING;
 
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.cursor.GapCause;
+import io.millrace.endpoint.session.cursor.LatestRows;
 import io.millrace.endpoint.session.cursor.LeaderChange;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.model.Backoff;
@@ -98,8 +99,11 @@ final class ReadFailures {
   }
 
   private void onCompared(StreamCursor cursor, long commonEndOffset, int newEpoch) {
+    LatestRows latest = cursor.latestRows();
     if (LeaderChange.hasTruncated(cursor.position(), commonEndOffset)) {
       truncated(cursor, commonEndOffset);
+    } else if (latest != null && latest.awaitsFrom(commonEndOffset)) {
+      truncated(cursor, cursor.position());
     }
     if (cursor.isIn(RETRYING)) {
       cursor.onCompared(newEpoch, commonEndOffset);

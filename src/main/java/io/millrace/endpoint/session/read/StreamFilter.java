@@ -7,6 +7,7 @@ import io.millrace.endpoint.session.ScanMemory;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.cursor.GapCause;
+import io.millrace.endpoint.session.cursor.LatestRows;
 import io.millrace.endpoint.session.cursor.StreamCursor;
 import io.millrace.endpoint.session.cursor.TableCursor;
 import io.millrace.endpoint.session.search.MatchSearch;
@@ -23,6 +24,7 @@ import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -34,7 +36,7 @@ import java.util.function.Supplier;
  * <p>Threading: its session's.
  */
 final class StreamFilter {
-  /** A table's first pass drops most records after the scan, so small credit does not limit it. */
+  /** A table's pass drops most records after the scan, so small credit does not limit it. */
   private static final int MIN_TABLE_RECORDS = 1_000;
 
   private final SharedFilters.Filter shared;
@@ -75,18 +77,19 @@ final class StreamFilter {
 
   /** The hint for a cursor's next read. */
   Optional<KeyHint> hint(StreamCursor cursor) {
-    long credit = stream.credit().records();
     if (cursor.table() != null && cursor.isInFirstPass()) {
-      return hints.of(
-          cursor.partition(),
-          cursor.table().endOffset(),
-          false,
-          Math.max(credit, MIN_TABLE_RECORDS));
+      return hints.of(cursor.partition(), cursor.table().endOffset(), false, maxRecords(cursor));
     }
     // A live view also needs the records that remove a row without matching.
     return cursor.rows() == null
-        ? hints.of(cursor.partition(), Long.MAX_VALUE, false, credit)
+        ? hints.of(cursor.partition(), Long.MAX_VALUE, false, maxRecords(cursor))
         : Optional.empty();
+  }
+
+  private long maxRecords(StreamCursor cursor) {
+    long credit = stream.credit().records();
+    boolean isInPass = cursor.isInFirstPass() || cursor.latestRows() != null;
+    return isInPass ? Math.max(credit, MIN_TABLE_RECORDS) : credit;
   }
 
   /**
@@ -99,16 +102,18 @@ final class StreamFilter {
     boolean isNearEnd =
         slice.nextOffset() >= cursor.endOffset()
             && (indexed == null || indexed.readBytes() <= Scan.BLOCK_BYTES);
+    LatestRows latest = cursor.latestRows();
     return !cursor.scansAlone()
         && !cursor.isInFirstPass()
         && (indexed == null || indexed.isDense())
-        && (isCrowded || isNearEnd);
+        && (latest == null ? isCrowded || isNearEnd : latest.isLevel() && isNearEnd);
   }
 
   /** Whether a shared scan can read for the cursor without a look at its next records. */
   boolean canShare(StreamCursor cursor) {
     return !cursor.scansAlone()
         && !cursor.isInFirstPass()
+        && cursor.latestRows() == null
         && !hints.isIndexed(cursor.partition())
         && !stream.skips(cursor);
   }
@@ -140,6 +145,9 @@ final class StreamFilter {
   private Future<Filtered> scan(StreamCursor cursor, RecordSlice slice, ScanMemory memory) {
     TableCursor table = cursor.isInFirstPass() ? cursor.table() : null;
     long credit = stream.credit().records();
+    LatestRows latest = cursor.latestRows();
+    Set<String> shown = table == null && cursor.rows() != null ? cursor.rows().keys() : null;
+    long passEnd = latest == null ? Long.MAX_VALUE : latest.passEndOffset();
     long blockEnd = slice.nextOffset();
     Scan scan =
         new Scan(
@@ -148,10 +156,10 @@ final class StreamFilter {
             cursor.topic(),
             slice,
             cursor.position(),
-            table == null ? Long.MAX_VALUE : table.endOffset(),
-            table == null ? credit : Math.max(credit, MIN_TABLE_RECORDS),
+            table == null ? passEnd : table.endOffset(),
+            maxRecords(cursor),
             (int) Math.min(Scan.BLOCK_BYTES, stream.credit().bytes()),
-            table == null && cursor.rows() != null ? cursor.rows().keys() : null);
+            shown);
     return loop.scans()
         .scan(scan, memory)
         .compose(
@@ -161,9 +169,12 @@ final class StreamFilter {
               }
 
               cursor.scanAlone(cursor.scansAlone() && filtered.nextOffset() < blockEnd);
-              return table == null
+              if (table != null) {
+                return table.rowsOf(filtered).map(rows -> filtered.keeping(rows, credit));
+              }
+              return latest == null
                   ? Future.succeededFuture(filtered)
-                  : table.rowsOf(filtered).map(rows -> filtered.keeping(rows, credit));
+                  : latest.choose(filtered, shown).map(rows -> filtered.keeping(rows, credit));
             });
   }
 

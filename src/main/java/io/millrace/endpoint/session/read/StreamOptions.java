@@ -7,11 +7,18 @@ import io.millrace.protocol.stream.message.Subscribe;
 /**
  * The options of a stream.
  *
- * @param skipWhenSlow whether a client that does not keep up skips records
+ * @param onSlow what a client gets that does not keep up
  * @param whenOutOfRange what to do if the position is not in the log
  * @param selfGranting whether the server renews the credit as it is used
  */
-public record StreamOptions(boolean skipWhenSlow, OutOfRange whenOutOfRange, boolean selfGranting) {
+public record StreamOptions(OnSlow onSlow, OutOfRange whenOutOfRange, boolean selfGranting) {
+  enum OnSlow {
+    WAIT,
+    SKIP,
+    /** Only the latest record of each key, for a table. */
+    LATEST
+  }
+
   enum OutOfRange {
     EARLIEST,
     LATEST,
@@ -24,11 +31,12 @@ public record StreamOptions(boolean skipWhenSlow, OutOfRange whenOutOfRange, boo
    * @throws StreamException INVALID_REQUEST for a word that is not known
    */
   public static StreamOptions of(Subscribe message, boolean selfGranting) {
-    boolean skip =
+    OnSlow onSlow =
         switch (message.getOnSlow()) {
-          case "wait" -> false;
-          case "skip" -> true;
-          default -> throw invalid("onSlow", message.getOnSlow(), "wait or skip");
+          case "wait" -> OnSlow.WAIT;
+          case "skip" -> OnSlow.SKIP;
+          case "latest" -> OnSlow.LATEST;
+          default -> throw invalid("onSlow", message.getOnSlow(), "wait, skip or latest");
         };
     OutOfRange outOfRange =
         switch (message.getOnOutOfRange()) {
@@ -40,7 +48,16 @@ public record StreamOptions(boolean skipWhenSlow, OutOfRange whenOutOfRange, boo
               throw invalid(
                   "onOutOfRange", message.getOnOutOfRange(), "earliest, latest, nearest or error");
         };
-    return new StreamOptions(skip, outOfRange, selfGranting);
+    return new StreamOptions(onSlow, outOfRange, selfGranting);
+  }
+
+  boolean skipWhenSlow() {
+    return onSlow == OnSlow.SKIP;
+  }
+
+  /** Whether it leaves out outdated records, which only a table can. */
+  public boolean keepsLatest() {
+    return onSlow == OnSlow.LATEST;
   }
 
   private static StreamException invalid(String field, String value, String expected) {

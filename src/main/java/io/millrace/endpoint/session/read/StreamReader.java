@@ -73,6 +73,7 @@ final class StreamReader {
 
   private @Nullable AvroDelivery unfinished;
   private int scans;
+  private final List<StreamCursor> servedByScans = new ArrayList<>(0);
 
   /** The bytes of log for each record of credit in the last delivery; 0 before the first. */
   private long bytesPerRecord;
@@ -520,6 +521,7 @@ final class StreamReader {
   private void onScanned(
       StreamFilter filter, StreamCursor cursor, int leaderEpoch, AsyncResult<Filtered> done) {
     scans--;
+    long before = cursor.position();
     // Otherwise it was moved or dropped meanwhile.
     if (cursor.isIn(SCANNING)) {
       cursor.toBehind();
@@ -539,6 +541,14 @@ final class StreamReader {
         filter.onScanned(cursor, filtered);
       }
       updateQueue(cursor);
+    }
+    if (cursor.position() > before) {
+      servedByScans.add(cursor);
+    }
+    if (scans == 0) {
+      // After those that got nothing: the scan that ends first can use up all the credit.
+      servedByScans.stream().filter(wanting::remove).forEach(wanting::add);
+      servedByScans.clear();
     }
     // Only now, or a quota below one block would let nothing through.
     stream.session().throttle().onFiltered();

@@ -47,6 +47,7 @@ public final class TableStart {
   private final LiveViews liveViews;
   private final StartResolver resolver;
   private final Query query;
+  private final boolean keepsLatest;
   private final PartitionId identity;
   private final Map<TopicName, TopicImage> topics = new HashMap<>();
 
@@ -58,7 +59,8 @@ public final class TableStart {
       SharedReads shared,
       Subscribe message,
       SubscribedTopics subscribed,
-      Query query) {
+      Query query,
+      StreamOptions options) {
     if (message.getGroup() != null || message.getPattern() != null) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "a table needs named topics, and cannot be read in a group");
@@ -68,6 +70,7 @@ public final class TableStart {
     this.liveViews = shared.liveViews;
     this.resolver = new StartResolver(session, shared, null);
     this.query = query;
+    this.keepsLatest = options.keepsLatest();
     for (TopicImage topic : subscribed.topics()) {
       KeyClient.requireIndex(topic);
       topics.put(topic.name(), topic);
@@ -203,6 +206,13 @@ public final class TableStart {
                             .onSuccess(table -> end.getKey().useTable(table, null))));
   }
 
+  /** Makes a partition that is newer than the table a part of it. It has no first pass. */
+  public void onAdded(StreamCursor cursor) {
+    TableCursor table = newTable(cursor);
+    table.onAtEnd(loop.nowNanos());
+    cursor.useTable(table, isLiveView() ? liveViews.open(session, cursor, query) : null);
+  }
+
   /** Follows the settings of the topics. */
   public void onImage(SubscribedTopics subscribed) {
     subscribed.topics().forEach(topic -> topics.put(topic.name(), topic));
@@ -241,6 +251,7 @@ public final class TableStart {
 
   private TableCursor newTable(StreamCursor cursor) {
     Supplier<TopicImage> topic = () -> Objects.requireNonNull(topics.get(cursor.topic()));
-    return new TableCursor(loop, topic, cursor.partition().partition());
+    TableCursor table = new TableCursor(loop, topic, cursor.partition().partition());
+    return keepsLatest ? table.keepingLatest() : table;
   }
 }
