@@ -57,7 +57,7 @@ export async function should(name, body, options = {}) {
   }
   const client = new Millrace('http://127.0.0.1', { WebSocket, ...options });
   const tell = (message) => socket.onmessage({ data: JSON.stringify(message) });
-  const welcome = () => tell({ type: 'welcome', clusterId: 'c', maxFrameBytes: 4 << 20, features: FEATURES });
+  const welcome = (more = []) => tell({ type: 'welcome', clusterId: 'c', maxFrameBytes: 4 << 20, features: [...FEATURES, ...more] });
   const last = (type) => sent.findLast((message) => message.type === type);
   const answer = async (type, reply) => {
     await turn();

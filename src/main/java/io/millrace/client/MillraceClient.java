@@ -117,6 +117,16 @@ public final class MillraceClient {
     return client;
   }
 
+  /** A new copy of a topic's rows, which begins to load them. It uses the shared settings. */
+  public LiveTable table(TableQuery query) {
+    VertxEventLoop loop = newLoop();
+    LiveTable table = new LiveTable(loop, () -> consumer(LiveTable.CONSUMER_SETTINGS), query);
+    ClientOwner.Member member = new ClientOwner.Member(true, table::close, table.closed());
+    clients.add(member);
+    loop.closeWithOwner(member);
+    return table;
+  }
+
   /**
    * A new worker of a queue, whose settings ({@link QueueWorkerSettings}) override the shared ones.
    *

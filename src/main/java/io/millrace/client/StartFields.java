@@ -72,10 +72,20 @@ record StartFields(
         .setLastRecords(lastRecords)
         .setCreditRecords(credit.records())
         .setCreditBytes(credit.bytes())
-        .setOnSlow(wanted.skipsWhenSlow() ? "skip" : "wait")
+        .setOnSlow(onSlow(wanted, broker))
         .setOnOutOfRange(
             isNearest ? "nearest" : settings.get(ConsumerSettings.AUTO_OFFSET_RESET).policy())
         .build();
+  }
+
+  /** A table that skipped to the end would have to begin afresh each time. */
+  private static String onSlow(Subscription wanted, Welcome broker) {
+    if (!wanted.skipsWhenSlow()) {
+      return "wait";
+    } else if (!wanted.isTable()) {
+      return "skip";
+    }
+    return broker.getFeatures().contains(Features.LATEST_ROWS) ? "latest" : "wait";
   }
 
   /** The same message, with the subscription's condition and paths. */

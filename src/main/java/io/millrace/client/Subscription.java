@@ -72,6 +72,10 @@ public record Subscription(
     return new Subscription(topics, pattern, partitions, position, skipsWhenSlow, where, select);
   }
 
+  /**
+   * Lets a consumer that falls behind skip to the newest records. A table skips only outdated
+   * records: it gets the latest one of each changed key, and no gap.
+   */
   public Subscription skippingWhenSlow() {
     return new Subscription(topics, pattern, partitions, start, true, where, select);
   }

@@ -206,6 +206,15 @@ export function subscriptionOptions(given) {
   return withoutNulls({ ...options, ...credit, decode: decodingOf(given), start: startOf(given), offsets: given.offsets?.map(onlyPosition) });
 }
 
+/** @type {(topic: unknown, given: Members) => Members} */
+export function tableOptions(topic, given) {
+  requireKind('topic', topic, TEXT);
+  requireKind('the options', given, OBJECT);
+  const options = { ...given, select: joined(given.select) };
+  check(options, { keys: listOf('strings', TEXT.fits), ...allOf(TEXT, 'where select'), ...OF_READS, creditBytes: WHOLE });
+  return withoutNulls(options);
+}
+
 /** @type {(given: Members[]) => import('./millrace.js').Position[]} */
 export function committedPositions(given) {
   requireKind('the positions', given, OF_SUBSCRIPTIONS.offsets);

@@ -212,6 +212,11 @@ export interface Subscription extends Partial<Versioning> {
   /** How much may wait in this client: by default 1000 records or 1 MiB. */
   creditRecords?: number;
   creditBytes?: number;
+  /**
+   * What a reader gets that falls behind. With wait, the default, it gets every record. With skip, it jumps to the end and onGap is called. With
+   * latest, a table gets only the latest record of each changed key. For a table, skip means latest. Nodes of release 0.10.0 send it every record.
+   */
+  onSlow?: 'wait' | 'skip' | 'latest';
   /** By default, gaps go to console.warn. */
   onGap?: (gap: Gap) => void;
   /** Called when the loop has processed all records after having been behind. The first time, a table is complete. */
@@ -224,6 +229,38 @@ export interface Subscription extends Partial<Versioning> {
   onReset?: () => void;
   /** Called in order with the records when earlier ones were erased. For an erased key, the loop may then get its tombstone. */
   onErased?: (erasure: Erasure) => void;
+}
+
+export interface TableOptions extends Partial<Versioning> {
+  /** Only the rows of these keys, up to 5,000. With an empty list the table is empty. By default it has all keys. */
+  keys?: readonly string[] | null;
+  /** As in a Subscription. */
+  where?: string;
+  select?: string | string[];
+  decode?: 'schema' | 'json' | 'none';
+  /** How much may be under way: by default 64 KiB. More loads a large table faster, and makes the rows older on a slow link. */
+  creditBytes?: number;
+}
+
+/**
+ * The current rows of a topic. It dispatches the event change, at most every 16 ms, when its rows, isLoading or error have changed. If it falls
+ * behind, it gets only the latest record of each changed key.
+ */
+export interface Table<Item = ReceivedRecord> extends EventTarget {
+  /** The latest record of each key and partition, in no particular order. Each change makes a new array. The last complete rows stay during a reload. */
+  readonly rows: readonly Item[];
+  /** Resolves when the rows are complete, and rejects with an error before that. Each reload, as after setKeys, makes a new promise. */
+  readonly ready: Promise<void>;
+  /** True at the start, and during a reload. */
+  readonly isLoading: boolean;
+  /** The reason why it has no rows, such as a missing topic. The table retries automatically. A lost connection is no error. */
+  readonly error: Error | null;
+  /** The row of a key. */
+  get(key: string | Uint8Array): Item | undefined;
+  /** Loads the rows of other keys, or with null of all. The rows of keys in both lists stay. */
+  setKeys(keys: readonly string[] | null): void;
+  /** Ends the subscription. The last rows stay. */
+  close(): void;
 }
 
 export interface HistoryOptions extends Partial<Versioning> {
@@ -419,6 +456,10 @@ export class Millrace extends EventTarget {
 
   subscribe<Value = unknown, Key = unknown>(subscription: Subscription & (Decoding | Versioning)): Reader<ReceivedRecord & Decoded<Value, Key>>;
   subscribe(subscription: Subscription): Reader;
+
+  /** Keeps a copy of the rows of a topic with key.index.enable. */
+  table<Value = unknown, Key = unknown>(topic: string, options: TableOptions & (Decoding | Versioning)): Table<ReceivedRecord & Decoded<Value, Key>>;
+  table(topic: string, options?: TableOptions): Table;
 
   /** Works on a queue, whose workers share its records one by one: with a handler, or else in a loop. */
   work<Value = unknown, Key = unknown>(subscription: JobSubscription & Decoding, handler: JobHandler<QueueRecord & Decoded<Value, Key>>): JobWorker;

@@ -4,11 +4,12 @@
  *
  * In the sources it consists of several modules. A broker serves them as one file, /millrace.js, which can be copied on its own.
  */
-import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions } from './arguments.js';
+import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, tableOptions } from './arguments.js';
 import { Connection } from './connection.js';
 import { describeErasure, erase } from './erasure.js';
 import { MillraceError } from './errors.js';
 import { readHistory } from './history.js';
+import { LiveTable } from './live-table.js';
 import { PresenceRows } from './presence.js';
 import { QueueStream } from './queue.js';
 import { Reader } from './reader.js';
@@ -89,6 +90,13 @@ export class Millrace extends EventTarget {
   subscribe(options, surplus) {
     refuseSurplus(surplus);
     return this.#addReader(Reader, subscriptionOptions(withStartOfToken(options)));
+  }
+
+  table(topic, options = {}, surplus = undefined) {
+    refuseSurplus(surplus);
+    const checked = tableOptions(topic, options);
+    if (this.#connection.closed) throw this.#connection.closed;
+    return new LiveTable(this, topic, checked);
   }
 
   work(options, handler, surplus) {

@@ -19,6 +19,8 @@ export interface StreamOptions extends ViewOptions {
 }
 
 export interface TableOptions extends ViewOptions {
+  /** Only the rows of these keys, up to 5,000. */
+  keys?: readonly string[];
   /** As in a Subscription. */
   where?: string;
 }
@@ -46,7 +48,7 @@ export interface Table<Value> extends ViewStatus {
 /** The last records of a key, then each new one, without those that are erased. It returns to the last page when the ticket's permissions change. */
 export function useStream<Value = unknown>(client: Millrace, options: StreamOptions): Stream<Value>;
 
-/** The rows of a topic with key.index.enable. */
+/** The rows of a topic with key.index.enable. When keys or where change, the last rows stay until the new ones are complete. */
 export function useTable<Value = unknown>(client: Millrace, options: TableOptions): Table<Value>;
 
 export function useConnection(client: Millrace): ConnectionState;

@@ -21,8 +21,16 @@ function useView(create, client, options) {
 /** @type {(client: Millrace, options: Parameters<typeof streamView>[1]) => object} */
 export const useStream = (client, options) => useView(streamView, client, options);
 
-/** @type {(client: Millrace, options: Parameters<typeof tableView>[1]) => object} */
-export const useTable = (client, options) => useView(tableView, client, options);
+/**
+ * The last rows stay while the table is loaded for other keys or another condition.
+ * @type {(client: Millrace, options: Parameters<typeof tableView>[1]) => object}
+ */
+export function useTable(client, options) {
+  const table = useView(tableView, client, options);
+  const last = useMemo(() => ({ rows: table.rows }), [client, JSON.stringify({ ...options, keys: undefined, where: undefined })]);
+  useEffect(() => void (table.isLoading || (last.rows = table.rows)), [table, last]);
+  return useMemo(() => (table.isLoading ? { ...table, rows: last.rows } : table), [table, last]);
+}
 
 /** @param {Millrace} client */
 export function useConnection(client) {

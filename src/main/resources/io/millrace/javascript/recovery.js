@@ -8,7 +8,7 @@ const LONGEST_MS = 30_000;
 /**
  * Calls restart once after each failure: when the permissions change, on the next connection, or after a backoff. Missing permissions have no
  * backoff, since each refusal is audited. A wrong argument and a closed client are final.
- * @type {(client: import('./millrace.js').Millrace, restart: () => void) => {onFailure: (error: any) => void, stop: () => void}}
+ * @type {(client: import('./millrace.js').Millrace, restart: () => void) => {onFailure: (error: any) => void, cancel: () => void, stop: () => void}}
  */
 export function recoveryOf(client, restart) {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -38,6 +38,7 @@ export function recoveryOf(client, restart) {
       failedMs = performance.now();
       timer = setTimeout(retry, backoffDelayMs(FIRST_MS, error?.name === 'UNKNOWN_TOPIC_OR_PARTITION' ? MISSING_TOPIC_MS : LONGEST_MS, failures));
     },
+    cancel,
     stop() {
       isStopped = true;
       cancel();

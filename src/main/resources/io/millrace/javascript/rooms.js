@@ -1,7 +1,8 @@
 /** The two halves of usePresence: the people of a room, and the page's own row in it. */
 import { toJson } from './arguments.js';
+import { quoted } from './live-table.js';
 import { recoveryOf } from './recovery.js';
-import { quoted, tableView } from './views.js';
+import { tableView } from './views.js';
 
 /** The time for which a row outlasts its component, so that the next route can take it over. */
 const HANDOVER_MS = 1_000;

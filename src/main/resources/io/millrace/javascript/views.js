@@ -2,21 +2,11 @@
 import { warnIgnored } from './arguments.js';
 import { MillraceError } from './errors.js';
 import { gapLogger } from './gaps.js';
+import { LiveTable, onStreamEnd, quoted } from './live-table.js';
 import { recoveryOf } from './recovery.js';
 
 const RENDER_MS = 16;
 const MAX_PAGE_RECORDS = 1_000;
-
-/** @type {(text: string) => string} */
-export const quoted = (text) => `'${text.replaceAll("'", "''")}'`;
-
-/**
- * Throws for a subscription that has ended although its client is open, which happens when its topic is deleted.
- * @type {(client: Millrace, topic: string) => void}
- */
-function onStreamEnd(client, topic) {
-  if (client.connectionState !== 'closed') throw new MillraceError('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${topic}'`, true);
-}
 
 /**
  * @typedef {import('./millrace.js').Millrace} Millrace
@@ -60,45 +50,13 @@ function toView(empty, start) {
 
 /** @type {(client: Millrace, options: import('./react.js').TableOptions) => View} */
 export const tableView = (client, { topic, schemaVersion, decode = schemaVersion ? 'schema' : 'json', ...query }) => toView({ rows: [], isLoading: true, error: null }, (publish) => {
-  const rows = new Map();
-  let isLoading = true;
-  /** @type {import('./millrace.js').Reader | undefined} */
-  let reader;
-  // While a table is loaded again, the last complete rows stay.
-  const show = () => publish(() => (isLoading ? { isLoading } : { rows: [...rows.values()], isLoading, error: null }));
-  const onReset = () => {
-    rows.clear();
-    isLoading = true;
-    show();
-  };
-  const onCaughtUp = () => {
-    isLoading = false;
-    show();
-  };
-  const read = async () => {
-    reader = client.subscribe({ ...query, topics: [topic], start: 'table', decode, schemaVersion, onReset, onCaughtUp });
-    for await (const record of reader) {
-      const id = `${record.partition} ${typeof record.key} ${record.key}`;
-      if (record.value === null) rows.delete(id);
-      else rows.set(id, record);
-      if (!isLoading) show();
-    }
-    onStreamEnd(client, topic);
-  };
-  const start = () => {
-    rows.clear();
-    isLoading = true;
-    read().catch((error) => {
-      publish(() => ({ rows: [], isLoading: false, error }));
-      recovery.onFailure(error);
-    });
-  };
-  const recovery = recoveryOf(client, start);
-  start();
-  return () => {
-    recovery.stop();
-    reader?.close();
-  };
+  try {
+    const table = new LiveTable(client, topic, { ...query, decode, schemaVersion }, () => publish(() => ({ rows: table.rows, isLoading: table.isLoading, error: table.error })));
+    return () => table.close();
+  } catch (error) {
+    publish(() => ({ rows: [], isLoading: false, error }));
+    return () => {};
+  }
 });
 
 /**

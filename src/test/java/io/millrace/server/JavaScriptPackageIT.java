@@ -94,6 +94,12 @@ class JavaScriptPackageIT {
   }
 
   @Test
+  void shouldKeepTheRowsOfTables() throws Exception {
+    Tools.requireNode();
+    run("node", SCRIPTS.resolve("tables.mjs").toString());
+  }
+
+  @Test
   void shouldWriteWhileAPageIsLeftOrAnotherTopicIsStalled() throws Exception {
     Tools.requireNode();
     run("node", SCRIPTS.resolve("writers.mjs").toString());

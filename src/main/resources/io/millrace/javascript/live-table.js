@@ -1,0 +1,252 @@
+/** The rows of a topic, kept current through lost connections, resets and changes of the keys. */
+import { TEXT, listOf, requireKind, withListsCopied } from './arguments.js';
+import { MillraceError } from './errors.js';
+import { recoveryOf } from './recovery.js';
+
+const CHANGE_MS = 16;
+
+/** Records that are under way cannot be replaced by later ones, so a table asks for few. */
+const TABLE_CREDIT_BYTES = 64 << 10;
+
+/** The length of a condition, with its lists, that a node of release 0.10.0 takes. */
+const SHORT_CONDITION_BYTES = 2048;
+
+/**
+ * @typedef {import('./millrace.js').ReceivedRecord} Row
+ * @typedef {{rows: Map<string, Row>, isComplete: boolean, reader?: import('./millrace.js').Reader}} Part one subscription of a table
+ */
+
+/** @type {(text: string) => string} */
+export const quoted = (text) => `'${text.replaceAll("'", "''")}'`;
+
+/**
+ * Throws for a subscription that has ended although its client is open, which happens when its topic is deleted.
+ * @type {(client: import('./millrace.js').Millrace, topic: string) => void}
+ */
+export function onStreamEnd(client, topic) {
+  if (client.connectionState !== 'closed') throw new MillraceError('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${topic}'`, true);
+}
+
+/** @type {(partition: number, key: Row['key']) => string} */
+const rowId = (partition, key) => `${partition} ${typeof key} ${key}`;
+
+/** @type {(keys: unknown) => void} */
+export const requireKeys = (keys) => void (keys == null || requireKind('keys', keys, listOf('strings', TEXT.fits)));
+
+/**
+ * The condition of each subscription that some keys need, if one may have so many bytes.
+ * @type {(keys: Set<string> | null, where: string | undefined, maxBytes: number) => (string | undefined)[]}
+ */
+function conditionsOf(keys, where, maxBytes) {
+  if (!keys) return [where];
+  /** @param {string[]} literals */
+  const toCondition = (literals) => `key IN (${literals})${where?.trim() ? ` AND (${where})` : ''}`;
+  const encoder = new TextEncoder();
+  /** @type {string[][]} */
+  const lists = [];
+  let roomBytes = 0;
+  for (const literal of Array.from(keys, quoted)) {
+    const sizeBytes = encoder.encode(literal).length + 1;
+    if (sizeBytes > roomBytes) {
+      lists.push([]);
+      roomBytes = maxBytes - encoder.encode(toCondition([])).length;
+    }
+    lists[lists.length - 1].push(literal);
+    roomBytes -= sizeBytes;
+  }
+  return lists.map(toCondition);
+}
+
+export class LiveTable extends EventTarget {
+  #client;
+  #topic;
+  #options;
+  #recovery;
+  #onChange;
+
+  /** @type {Set<string> | null} */
+  #keys;
+  #conditionBytes = Infinity;
+
+  /** @type {Part[]} */
+  #parts = [];
+
+  /** @type {Map<string, Row> | null} The last complete rows, while it is loading. */
+  #kept = new Map();
+
+  /** @type {readonly Row[] | null} */
+  #list = null;
+
+  /** @type {Set<number>} */
+  #partitions = new Set();
+  #isClosed = false;
+
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+
+  /** @type {((error?: Error) => void) | null} Null once ready is settled. */
+  #settle = null;
+
+  /** @type {Promise<void>} */
+  ready = Promise.resolve();
+
+  /** @type {Error | null} */
+  error = null;
+
+  /**
+   * @param {import('./millrace.js').Millrace} client
+   * @param {string} topic
+   * @param {Record<string, any>} options
+   * @param {() => void} [onChange] is called for each change, in place of the events
+   */
+  constructor(client, topic, { keys, ...options }, onChange) {
+    super();
+    this.#client = client;
+    this.#topic = topic;
+    this.#options = withListsCopied(options);
+    this.#onChange = onChange ?? (() => this.#dispatchSoon());
+    this.#recovery = recoveryOf(client, () => this.#load());
+    requireKeys(keys);
+    this.#keys = keys ? new Set(keys) : null;
+    this.#load();
+  }
+
+  get isLoading() {
+    return this.#kept !== null && !this.error && !this.#isClosed;
+  }
+
+  get rows() {
+    return (this.#list ??= this.#shown().flatMap((rows) => [...rows.values()]));
+  }
+
+  /** @param {string | Uint8Array} key */
+  get(key) {
+    const ids = Array.from(this.#partitions, (partition) => rowId(partition, typeof key === 'string' ? key : Uint8Array.from(key)));
+    return this.#shown().flatMap((rows) => ids.map((id) => rows.get(id))).find(Boolean);
+  }
+
+  /** @param {string[] | null} keys */
+  setKeys(keys) {
+    requireKeys(keys);
+    const [before, wanted] = [this.#keys, keys ? new Set(keys) : null];
+    if (this.#isClosed || (before?.size === wanted?.size && (keys ?? []).every((key) => before?.has(key)))) return;
+    this.#keys = wanted;
+    const kept = this.#keep();
+    for (const [id, { key }] of kept) if (wanted && !wanted.has(String(key))) kept.delete(id);
+    this.#load();
+    this.#changed();
+  }
+
+  close() {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#recovery.stop();
+    this.#keep();
+    this.#stop();
+    this.#settle?.(new MillraceError('CLOSED', 'the table was closed before it was complete'));
+  }
+
+  /** Vue puts no proxy, which lacks the private fields, around an object with a tag. */
+  get [Symbol.toStringTag]() {
+    return 'Table';
+  }
+
+  #shown() {
+    return this.#kept ? [this.#kept] : this.#parts.map(({ rows }) => rows);
+  }
+
+  /** Freezes the rows that are shown. */
+  #keep() {
+    return (this.#kept ??= new Map(this.#parts.flatMap(({ rows }) => [...rows])));
+  }
+
+  #stop() {
+    for (const { reader } of this.#parts.splice(0)) reader?.close();
+  }
+
+  #beginLoading() {
+    this.#keep();
+    if (this.#settle) return;
+    this.ready = new Promise((resolve, reject) => {
+      this.#settle = (error) => {
+        this.#settle = null;
+        if (error) reject(error);
+        else resolve();
+      };
+    });
+    this.ready.catch(() => {}); // The error is also in the member error, so nobody has to await this.
+  }
+
+  #load() {
+    this.#recovery.cancel();
+    this.#beginLoading();
+    this.#stop();
+    const conditions = conditionsOf(this.#keys, this.#options.where, this.#conditionBytes);
+    this.#parts = conditions.map(() => ({ rows: new Map(), isComplete: false }));
+    this.#parts.forEach((part, at) => this.#read(part, conditions[at]).catch((error) => this.#parts.includes(part) && this.#fail(error)));
+    if (!conditions.length) queueMicrotask(() => this.#isClosed || this.#onCaughtUp());
+  }
+
+  /**
+   * @param {Part} part
+   * @param {string | undefined} where
+   */
+  async #read(part, where) {
+    const onReset = () => {
+      if (!this.#parts.includes(part)) return;
+      this.#beginLoading();
+      Object.assign(part, { rows: new Map(), isComplete: false });
+      this.#changed();
+    };
+    const onCaughtUp = () => {
+      part.isComplete = true;
+      this.#onCaughtUp();
+    };
+    /** @type {Record<string, any>} */
+    const defaults = { onSlow: 'latest', creditBytes: TABLE_CREDIT_BYTES };
+    part.reader = this.#client.subscribe({ ...defaults, ...this.#options, topics: [this.#topic], start: 'table', where, onReset, onCaughtUp });
+    for await (const record of part.reader) {
+      if (record.key === null) continue;
+      this.#partitions.add(record.partition);
+      if (record.value === null) part.rows.delete(rowId(record.partition, record.key));
+      else part.rows.set(rowId(record.partition, record.key), record);
+      if (!this.#kept) this.#changed();
+    }
+    onStreamEnd(this.#client, this.#topic);
+    if (this.#parts.includes(part)) this.close();
+  }
+
+  #onCaughtUp() {
+    if (this.#isClosed || !this.#settle || !this.#parts.every(({ isComplete }) => isComplete)) return;
+    this.#kept = this.error = null;
+    this.#settle();
+    this.#changed();
+  }
+
+  /** @param {Error} error */
+  #fail(error) {
+    const isTooLong = error.name === 'INVALID_REQUEST' && error.message.endsWith(`a query may have ${SHORT_CONDITION_BYTES} bytes`);
+    if (isTooLong && this.#keys && this.#conditionBytes > SHORT_CONDITION_BYTES) {
+      this.#conditionBytes = SHORT_CONDITION_BYTES;
+      return this.#load();
+    }
+    this.#beginLoading();
+    this.#stop();
+    [this.#kept, this.error] = [new Map(), error];
+    this.#settle?.(error);
+    this.#changed();
+    this.#recovery.onFailure(error);
+  }
+
+  #changed() {
+    this.#list = null;
+    this.#onChange();
+  }
+
+  #dispatchSoon() {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      this.dispatchEvent(new Event('change'));
+    }, CHANGE_MS);
+  }
+}

@@ -1,0 +1,202 @@
+package io.millrace.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.partition.TestBatches;
+import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.message.CaughtUp;
+import io.millrace.protocol.stream.message.Error;
+import io.millrace.protocol.stream.message.Gap;
+import io.millrace.protocol.stream.message.Position;
+import io.millrace.protocol.stream.message.Records;
+import io.millrace.protocol.stream.message.SubscribeFiltered;
+import io.millrace.protocol.stream.message.Subscribed;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.apache.avro.specific.SpecificRecord;
+import org.junit.jupiter.api.Test;
+
+/** Table objects, against brokers that say what the test wants: one for each subscription. */
+final class LiveTableTest {
+  private static final String TOPIC_ID = ModelStreams.TOPIC_ID.toString();
+
+  private final SimulatedLoop loop = new SimulatedLoop();
+  private final List<String> events = new ArrayList<>();
+  private List<String> features = List.of(Features.FILTERS, Features.LATEST_ROWS);
+  private ScriptedBroker broker;
+  private long nextOffset;
+  private boolean hasTopic = true;
+
+  private LiveTable open(TableQuery query) {
+    LiveTable table = new LiveTable(loop, this::newConsumer, query);
+    table.listener(
+        new LiveTable.Listener() {
+          @Override
+          public void onChange(ConsumerRecord row) {
+            events.add(row.keyText());
+          }
+
+          @Override
+          public void onLoaded() {
+            events.add("loaded");
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            events.add("error");
+          }
+        });
+    loop.runFor(100);
+    return table;
+  }
+
+  private Consumer newConsumer() {
+    broker = new ScriptedBroker(loop, this::answer);
+    broker.features = features;
+    return new Consumer(
+        ConsumerSettings.of(LiveTable.CONSUMER_SETTINGS), loop, broker, new Random(9));
+  }
+
+  private List<? extends SpecificRecord> answer(SpecificRecord message) {
+    if (!(message instanceof SubscribeFiltered subscribe)) {
+      return List.of();
+    }
+    int id = subscribe.getStreamId();
+    if (!hasTopic) {
+      return refusal(id, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic");
+    } else if (String.valueOf(subscribe.getWhere()).length() > 2_048) {
+      return refusal(
+          id, ErrorCode.INVALID_REQUEST, "expected the end, since a query may have 2048 bytes");
+    }
+    return List.of(new Subscribed(id, List.of(new Position("t", TOPIC_ID, 0, nextOffset, 0))));
+  }
+
+  private static List<Error> refusal(int streamId, ErrorCode code, String text) {
+    return List.of(new Error(null, streamId, code.id(), code.name(), code.retriable(), text));
+  }
+
+  private SubscribeFiltered subscription() {
+    List<SubscribeFiltered> all = broker.received(SubscribeFiltered.class);
+    return all.get(all.size() - 1);
+  }
+
+  private void send(String... records) {
+    ByteBuffer batch = TestBatches.keyed(records).putLong(0, nextOffset);
+    long first = nextOffset;
+    nextOffset += records.length;
+    long count = records.length;
+    long sizeBytes = batch.remaining();
+    int id = subscription().getStreamId();
+    tell(new Records(id, "t", TOPIC_ID, 0, first, nextOffset, 0, count, sizeBytes, false, batch));
+  }
+
+  private void catchUp() {
+    tell(new CaughtUp(subscription().getStreamId(), "", 0L, 0L));
+  }
+
+  private void tell(SpecificRecord message) {
+    broker.tell(message);
+    loop.runFor(100);
+  }
+
+  private static List<String> rowsOf(LiveTable table) {
+    return table.rows().stream()
+        .map(row -> row.keyText() + "=" + row.valueText())
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void shouldShowCompleteRowsAndFollowTheirChanges() {
+    // given
+    LiveTable table = open(TableQuery.of("t"));
+    Future<Void> ready = table.ready();
+    send("a=1", "b=1");
+    List<String> early = rowsOf(table);
+
+    // when
+    catchUp();
+    send("a=2", "b", "never");
+    table.get("a").orElseThrow().key().get();
+
+    // then
+    assertThat(early).isEmpty();
+    assertThat(ready.succeeded()).isTrue();
+    assertThat(table.get("a").map(ConsumerRecord::valueText)).contains("2");
+    assertThat(rowsOf(table)).containsExactly("a=2");
+    assertThat(events).containsExactly("loaded", "a", "b");
+    assertThat(subscription().getOnSlow()).isEqualTo("latest");
+  }
+
+  @Test
+  void shouldKeepItsRowsDuringAChangeOfKeysAndAReset() {
+    // given
+    LiveTable table = open(TableQuery.of("t").keys(List.of("a", "b")));
+    send("a=1", "b=1");
+    catchUp();
+
+    // when
+    Future<Void> changed = table.setKeys(List.of("a", "c'"));
+    loop.runFor(100);
+    send("c'=1");
+    tell(new Gap(subscription().getStreamId(), "t", 0, nextOffset, nextOffset, "compaction"));
+    send("a=2");
+    List<String> meanwhile = rowsOf(table);
+    catchUp();
+
+    // then
+    assertThat(meanwhile).containsExactly("a=1");
+    assertThat(changed.succeeded()).isTrue();
+    assertThat(rowsOf(table)).containsExactly("a=2");
+    assertThat(subscription().getWhere()).isEqualTo("key IN ('a','c''')");
+  }
+
+  @Test
+  void shouldFollowALongListOrNoneOnANodeOfTheLastRelease() {
+    // given
+    features = List.of(Features.FILTERS);
+    List<String> keys = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toList();
+
+    // when
+    LiveTable table = open(TableQuery.of("t").keys(keys));
+    send("k1=1", "other=1");
+    catchUp();
+    List<String> listed = rowsOf(table);
+    Future<Void> emptied = table.setKeys(List.of());
+    loop.runFor(100);
+
+    // then
+    assertThat(subscription().getOnSlow()).isEqualTo("wait");
+    assertThat(listed).containsExactly("k1=1");
+    assertThat(emptied.succeeded()).isTrue();
+    assertThat(table.rows()).isEmpty();
+  }
+
+  @Test
+  void shouldReportAMissingTopicAndRetryUntilItIsClosed() {
+    // given
+    hasTopic = false;
+    LiveTable table = open(TableQuery.of("t"));
+    Future<Void> first = table.ready();
+    loop.runUntil(first::isComplete, 60_000);
+
+    // when
+    hasTopic = true;
+    loop.runFor(1_000);
+    send("a=1");
+    catchUp();
+    Future<Void> closed = table.close();
+    loop.runFor(10_000);
+
+    // then
+    assertThat(first.failed()).isTrue();
+    assertThat(closed.succeeded()).isTrue();
+    assertThat(events).containsExactly("error", "loaded");
+    assertThat(rowsOf(table)).containsExactly("a=1");
+  }
+}

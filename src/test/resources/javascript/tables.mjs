@@ -1,0 +1,112 @@
+// Table objects against a scripted broker: node tables.mjs. Run by JavaScriptPackageIT.
+import assert from 'node:assert/strict';
+import { setImmediate as turn } from 'node:timers/promises';
+import { pass, should, states } from './scripted.mjs';
+
+const log = { topic: 't', topicId: 'AAAA', partition: 0, leaderEpoch: 0 };
+const shown = (table) => table.rows.map(({ key, value }) => `${key}=${value}`).sort();
+let nextOffset = 0;
+
+/** Sends records, each key=value or a key alone, and caughtUp if the last is true. */
+async function serve(tell, { streamId }, ...rows) {
+  for (const row of rows) {
+    const [key, value = null] = String(row).split('=');
+    if (row === true) tell({ type: 'caughtUp', streamId });
+    else tell({ type: 'records', streamId, ...log, records: [{ offset: `${nextOffset}`, timestampMs: '1', key, value }], nextOffset: ++nextOffset, creditRecords: 1, creditBytes: 1 });
+  }
+  await turn();
+}
+
+function begin(tell, subscription, ...rows) {
+  tell({ type: 'subscribed', streamId: subscription.streamId, positions: [{ ...log, nextOffset: 0 }] });
+  return serve(tell, subscription, ...rows);
+}
+
+await should('show complete rows only, and announce changes together', async ({ client, last, welcome, tell }) => {
+  welcome(['latestRows']);
+  const table = client.table('t');
+  let changes = 0;
+  table.addEventListener('change', () => changes++);
+  const ready = states(table.ready);
+  await begin(tell, last('subscribeFiltered'), 'a=1', 'b=1');
+  assert.deepEqual([shown(table), table.isLoading, ready, last('subscribeFiltered').onSlow], [[], true, ['waiting'], 'latest']);
+  await serve(tell, last('subscribeFiltered'), true, 'a=2', 'b', 'c=1');
+  await pass(16);
+  assert.deepEqual([shown(table), table.get('a').value, table.get('b'), ready, changes], [['a=2', 'c=1'], '2', undefined, ['done'], 1]);
+});
+
+await should('keep the rows of remaining keys while the list changes', async ({ client, sent, last, welcome, tell }) => {
+  welcome();
+  const keys = ['a', "b'"];
+  const table = client.table('t', { keys, where: 'value > 0' });
+  assert.equal(last('subscribeFiltered').where, "key IN ('a','b''') AND (value > 0)");
+  await begin(tell, last('subscribeFiltered'), 'a=1', "b'=1", true);
+  table.setKeys(keys.toReversed());
+  assert.equal(table.isLoading, false);
+  table.setKeys(['a', 'x']);
+  const ready = states(table.ready);
+  table.setKeys(['a', 'c']);
+  await begin(tell, last('subscribeFiltered'), 'c=1');
+  assert.deepEqual([shown(table), table.isLoading, ready], [['a=1'], true, ['waiting']]);
+  await serve(tell, last('subscribeFiltered'), 'a=2', true);
+  assert.deepEqual([shown(table), ready, sent.filter(({ type }) => type === 'unsubscribe').length], [['a=2', 'c=1'], ['done'], 2]);
+  table.setKeys([]);
+  await table.ready;
+  assert.deepEqual([shown(table), table.isLoading], [[], false]);
+  table.close();
+});
+
+await should('keep the last rows while a reset loads them again', async ({ client, last, welcome, tell }) => {
+  welcome();
+  const table = client.table('t');
+  const { streamId } = last('subscribeFiltered');
+  await begin(tell, { streamId }, 'a=1', 'b=1', true);
+  tell({ type: 'gap', streamId, ...log, fromOffset: 2, toOffset: 2, cause: 'compaction' });
+  tell({ type: 'unsubscribed', streamId });
+  await begin(tell, { streamId }, 'b=2');
+  assert.deepEqual([shown(table), table.isLoading], [['a=1', 'b=1'], true]);
+  await serve(tell, { streamId }, true);
+  assert.deepEqual(shown(table), ['b=2']);
+  table.close();
+});
+
+await should('read every record, and divide a long list, on a node of the last release', async ({ client, sent, last, welcome, tell }) => {
+  welcome();
+  const keys = Array.from({ length: 500 }, (each, at) => `schlüssel-${at}`);
+  const table = client.table('t', { keys });
+  const message = 'where, column 1900: expected the end, since a query may have 2048 bytes';
+  tell({ type: 'error', streamId: last('subscribeFiltered').streamId, name: 'INVALID_REQUEST', retriable: false, message });
+  await turn();
+  const parts = sent.filter(({ type }) => type === 'subscribeFiltered').slice(1);
+  assert.ok(parts.every(({ where, onSlow }) => Buffer.byteLength(where) <= 2048 && onSlow === 'wait'));
+  assert.deepEqual(parts.flatMap(({ where }) => where.match(/schlüssel-\d+/g)), keys);
+  for (const [at, part] of parts.entries()) {
+    assert.equal(table.isLoading, true);
+    await begin(tell, part, `${at}=1`, true);
+  }
+  assert.deepEqual([table.rows.length, table.isLoading, table.error], [parts.length, false, null]);
+  table.close();
+});
+
+await should('report a missing topic, and find it later', async ({ client, last, welcome, tell }) => {
+  welcome();
+  const table = client.table('t');
+  const ready = states(table.ready);
+  tell({ type: 'error', streamId: 1, name: 'UNKNOWN_TOPIC_OR_PARTITION', retriable: true, message: 'no topic' });
+  await pass(0);
+  assert.deepEqual([ready, table.error.name, table.isLoading], [['UNKNOWN_TOPIC_OR_PARTITION'], 'UNKNOWN_TOPIC_OR_PARTITION', false]);
+  await pass(5_000);
+  await begin(tell, last('subscribeFiltered'), 'a=1', true);
+  assert.deepEqual([shown(table), table.error], [['a=1'], null]);
+  table.close();
+});
+
+await should('end with its client, and refuse wrong options', async ({ client, last, welcome }) => {
+  welcome(['latestRows']);
+  for (const options of [{ keys: 'a' }, { keys: [1] }, { start: 'earliest' }]) assert.throws(() => client.table('t', options), TypeError);
+  client.subscribe({ topics: ['t'], start: 'table', onSlow: 'skip' });
+  assert.equal(last('subscribeFiltered').onSlow, 'latest');
+  const { ready } = client.table('t');
+  client.close();
+  await assert.rejects(ready, { name: 'CLOSED' });
+});
