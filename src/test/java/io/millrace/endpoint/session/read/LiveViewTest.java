@@ -139,7 +139,10 @@ final class LiveViewTest {
 
     // then
     assertThat(tables).allSatisfy(table -> assertThat(table.all()).containsExactly("a=1"));
-    assertThat(tables.get(0).others).isEqualTo(tables.get(1).others);
+    // A token has the digest of the reader's own condition.
+    assertThat(tables.get(0).others)
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("resumeToken")
+        .isEqualTo(tables.get(1).others);
   }
 
   @Test
