@@ -311,6 +311,11 @@ public final class StreamCursor {
     return table != null && position < table.endOffset();
   }
 
+  /** The most bytes to read at its position. */
+  public int readBytes(int usual) {
+    return table == null ? usual : table.readBytes(position, usual);
+  }
+
   /** Null unless it is of a table with {@code onSlow=latest}. */
   public @Nullable LatestRows latestRows() {
     return table == null ? null : table.latest();

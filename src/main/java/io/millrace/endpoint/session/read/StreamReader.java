@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its session's.
  */
 final class StreamReader {
-  private static final int MAX_CURSORS_PER_FETCH = 64;
+  private static final int MAX_FETCH_CURSORS = 64;
 
   /** Tiered storage does not download ahead for a smaller read. */
   private static final int MIN_READ_BYTES = 32 * 1024;
@@ -281,15 +281,12 @@ final class StreamReader {
     StreamFilter filter = stream.filter();
     for (StreamCursor cursor : cursors) {
       Optional<KeyHint> hint = filter == null ? Optional.empty() : filter.hint(cursor);
-
       entries.add(
           new FetchRequest.Entry(
               cursor.partition(),
               cursor.position(),
               loop.leaderEpoch(cursor.partition()),
-              cursor.table() == null
-                  ? maxBytes
-                  : cursor.table().readBytes(cursor.position(), maxBytes),
+              cursor.readBytes(maxBytes),
               hint.isEmpty() && mayReadReplica(cursor),
               isolation,
               hint));
@@ -323,8 +320,7 @@ final class StreamReader {
   /** Takes the cursors that have waited longest. */
   private List<StreamCursor> takeNext(Predicate<StreamCursor> which) {
     StreamFilter filter = stream.filter();
-    int most =
-        filter == null ? MAX_CURSORS_PER_FETCH : filter.hints.maxEntries(MAX_CURSORS_PER_FETCH);
+    int most = filter == null ? MAX_FETCH_CURSORS : filter.hints.maxEntries(MAX_FETCH_CURSORS);
     List<StreamCursor> cursors = wanting.stream().filter(which).limit(most).toList();
     cursors.forEach(wanting::remove);
     return cursors;
