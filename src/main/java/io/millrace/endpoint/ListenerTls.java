@@ -3,12 +3,12 @@ package io.millrace.endpoint;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.PemKeyPair;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ListenerSettings.TlsClientAuth;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.tls.PemKeyPair;
 import io.millrace.tls.TlsEngine;
 import io.millrace.tls.TlsFiles;
 import io.vertx.core.buffer.Buffer;

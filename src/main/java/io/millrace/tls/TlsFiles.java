@@ -1,7 +1,6 @@
 package io.millrace.tls;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.PemKeyPair;
 import io.millrace.model.StreamException;
 import io.millrace.model.UserText;
 import io.millrace.model.config.Setting;
@@ -15,6 +14,8 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The reader of a node's PEM files, for a start, a reload and {@code cluster setup}. It returns
@@ -23,10 +24,18 @@ import java.util.List;
  * <p>Threading: reads files, so it is used where that may block.
  */
 public final class TlsFiles {
+  private static final int MAX_CHECKED = 16;
+
+  /**
+   * The results of checks, by what was read. Each listener reads its files every 10 s, and Vert.x
+   * parses a key only into a key store, whose encryption makes a check ten times as slow.
+   */
+  private static final Map<PemKeyPair, PemKeyPair> CHECKED = new ConcurrentHashMap<>();
+
   private TlsFiles() {}
 
   /**
-   * A key in the form of PKCS 8, and its certificate followed by each issuer once.
+   * A key, and its certificate followed by each issuer once.
    *
    * @throws StreamException INVALID_CONFIG with the file and its setting
    */
@@ -34,9 +43,13 @@ public final class TlsFiles {
       SettingValues settings, Setting<String> certificate, Setting<String> key) {
     List<X509Certificate> found = certificates(settings, certificate);
     String file = named(settings, certificate);
-    return new PemKeyPair(
-            PemCertificates.text(chain(found, file)), read(settings, key, "PRIVATE KEY"))
-        .checked(file, named(settings, key));
+    PemKeyPair read =
+        new PemKeyPair(
+            PemCertificates.text(chain(found, file)), read(settings, key, "PRIVATE KEY"));
+    if (CHECKED.size() >= MAX_CHECKED) {
+      CHECKED.clear();
+    }
+    return CHECKED.computeIfAbsent(read, pair -> pair.checked(file, named(settings, key)));
   }
 
   /** The PEM text of trusted CAs; throws as {@link #keyPair}. */

@@ -1,6 +1,6 @@
 /**
  * The parts of TLS that the listeners and the bus share: the choice of the engine, and the
- * certificates in a PEM file.
+ * certificates and keys in PEM files.
  *
  * <p>Threading: any thread that may block.
  */

@@ -527,7 +527,7 @@ final class PackagePlan {
               .importing("client", "schema.format", "model.*")
               .using(YAML, VERTX_CORE),
           row("cli.setup", "the settings, keys and certificates of a secure cluster")
-              .importing("model.*")
+              .importing("tls", "model.*")
               .using(VERTX_CORE),
           row("cli", "the commands")
               .importing(

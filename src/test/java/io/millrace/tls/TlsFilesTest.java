@@ -101,6 +101,22 @@ final class TlsFilesTest {
         .hasMessageContaining("a certificate in %s '%s' is corrupt", setting, file);
   }
 
+  @Test
+  void shouldCheckAPairAgainOnlyIfAFileHasChanged() throws IOException {
+    // given
+    Path key = Files.copy(Path.of(TestTls.pem("leaf", "key")), folder.resolve("node.key"));
+    SettingValues settings = listener(joined("leaf")).with(Map.of("tls.key.file", key.toString()));
+    PemKeyPair first = TlsFiles.keyPair(settings, TLS_CERTIFICATE_FILE, TLS_KEY_FILE);
+    assertThat(TlsFiles.keyPair(settings, TLS_CERTIFICATE_FILE, TLS_KEY_FILE)).isSameAs(first);
+
+    // when
+    Files.writeString(key, Files.readString(Path.of(TestTls.pem("server", "sec1"))));
+
+    // then
+    assertThatThrownBy(() -> TlsFiles.keyPair(settings, TLS_CERTIFICATE_FILE, TLS_KEY_FILE))
+        .hasMessageContaining("does not belong");
+  }
+
   private static String joined(String owners) throws IOException {
     StringBuilder text = new StringBuilder();
     for (String owner : owners.split(" ")) {

@@ -3,8 +3,8 @@ package io.millrace.cli.setup;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.PemKeyPair;
 import io.millrace.model.StreamException;
+import io.millrace.tls.PemKeyPair;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,11 +12,8 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -47,7 +44,7 @@ final class Keytool {
   /**
    * Generates a P-256 key and its certificate. That is valid from an hour ago, for slow clocks.
    *
-   * @param signer a pair with its key in PKCS 8; empty for a self-signed certificate
+   * @param signer empty for a self-signed certificate
    * @param extensions in the syntax of keytool's {@code -ext}
    */
   PemKeyPair generate(
@@ -86,14 +83,8 @@ final class Keytool {
 
   private static void addSigner(KeyStore store, PemKeyPair signer, char[] password)
       throws GeneralSecurityException {
-    X509Certificate certificate = signer.certificate(SIGNER);
-    byte[] key = Base64.getMimeDecoder().decode(signer.key().replaceAll("-----[A-Z ]+-----", ""));
     store.setKeyEntry(
-        SIGNER,
-        KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
-            .generatePrivate(new PKCS8EncodedKeySpec(key)),
-        password,
-        new Certificate[] {certificate});
+        SIGNER, signer.privateKey(), password, new Certificate[] {signer.certificate(SIGNER)});
   }
 
   private static void run(List<String> options, Path store, String password)
