@@ -180,6 +180,32 @@ final class FullDiskIT {
 
   @Test
   @LongRun
+  void shouldConfirmAShorterDefaultRetentionOnAFullDisk() throws Exception {
+    // given
+    Path data = disk.resolve("data");
+    try (BrokerProcess broker = BrokerProcess.start(data)) {
+      post(broker, "/v1/topics/big", "{\"partitions\":1}");
+      write(broker, "big", 8);
+      fillTheDisk();
+      broker.terminate();
+    }
+    fillTheDisk();
+    try (BrokerProcess broker = BrokerProcess.start(data, "topic.defaults.retention.ms=1")) {
+      String address = "127.0.0.1:" + broker.tcpPort();
+      assertThat(send(broker, "GET", "/v1/problems", "")).contains("millrace config unset");
+
+      // when
+      CommandResult confirmed =
+          CommandRun.run("config", "unset", "topic.defaults.retention.ms", "-b", address);
+
+      // then
+      assertThat(confirmed.exitCode()).as(confirmed.err()).isZero();
+      Await.until("free space", () -> Files.getFileStore(disk).getUsableSpace() > 1_000_000);
+    }
+  }
+
+  @Test
+  @LongRun
   void shouldStopAndStartOnAFullDisk() throws Exception {
     // given
     Path data = disk.resolve("data");
