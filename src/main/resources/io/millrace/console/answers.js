@@ -16,6 +16,7 @@ export const recordCount = (t) => t.recordCount > 0
   : count(t.recordCount);
 
 let mayDescribeCluster = false;
+window.addEventListener('session-ended', () => { mayDescribeCluster = false; });
 
 /**
  * Asks for the cluster, unless the user may not see it: the operators would be told of each such request as a rejected client.

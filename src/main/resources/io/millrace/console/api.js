@@ -3,6 +3,7 @@
 import {parse} from './value.js';
 
 const WAIT_MS = 30000;
+const SIGNED_OUT = {name: 'SIGNED_OUT', message: 'The proxy has refused this request. Reload the page to sign in again.'};
 const UNREACHABLE = {name: 'UNREACHABLE', message: 'This node is not responding.', retriable: true};
 
 /** What the log-in has brought. The tab keeps it through a reload, until it expires or the user logs out. */
@@ -25,7 +26,7 @@ export const isLoggedIn = () => ticket !== null;
 const tabs = new BroadcastChannel(TICKET);
 tabs.onmessage = ({data}) => {
   if (data.asks && ticket) tabs.postMessage({offered: ticket});
-  else if (data.ended && data.ended === ticket) logOut();
+  else if (data.ended && data.ended === ticket) forget();
   else if (data.offered && !ticket) {
     keep(data.offered);
     window.dispatchEvent(new Event('logged-in'));
@@ -34,18 +35,32 @@ tabs.onmessage = ({data}) => {
 if (!ticket && !performance.getEntriesByType('navigation').some((entry) => entry.type === 'reload')) tabs.postMessage({asks: true});
 
 /** Forgets the ticket, and all that the page has shown. */
-export function logOut() {
-  tabs.postMessage({ended: ticket});
+function forget() {
   keep(null);
   location.reload();
+}
+
+/** Ends the session on every node. If that fails, the page is emptied all the same, and the promise rejects. */
+export async function logOut() {
+  const ended = ticket;
+  try {
+    await request('DELETE', 'v1/tickets/current');
+    forget();
+  } catch (error) {
+    askForLogIn();
+    if (error.status !== 401) throw new Error(`This browser has forgotten your session, but the cluster has not ended it: ${error.message}`);
+  } finally {
+    tabs.postMessage({ended});
+  }
 }
 
 const failure = (status, {name, message, retriable}) =>
   Object.assign(new Error(message), {status, name, retriable: Boolean(retriable) && status !== 404});
 
 /** Answers the JSON of the reply, or throws an error with `status`, `name`, `message` and `retriable`. */
-export async function request(method, path, body, authorization = ticket && `Bearer ${ticket}`) {
+export async function request(method, path, body, {authorization = ticket && `Bearer ${ticket}`, idempotencyKey = ''} = {}) {
   const headers = {Accept: 'application/json'};
+  if (idempotencyKey) headers['Idempotency-Key'] = idempotencyKey;
   if (body) headers['Content-Type'] = 'application/json';
   if (authorization) headers.Authorization = authorization;
   let response;
@@ -54,7 +69,8 @@ export async function request(method, path, body, authorization = ticket && `Bea
     response = await fetch(path, {method, headers, body: body && JSON.stringify(body), signal: AbortSignal.timeout(WAIT_MS)});
     answer = (/^v1\/topics\/.*\?/.test(path) ? parse : JSON.parse)(await response.text());
   } catch {
-    throw failure(0, UNREACHABLE);
+    // A sign-on proxy refuses with a page of its own.
+    throw [401, 403].includes(response?.status) ? failure(401, SIGNED_OUT) : failure(0, UNREACHABLE);
   }
   if (response.ok) return answer;
   if (response.status === 401 && authorization === (ticket && `Bearer ${ticket}`)) askForLogIn();
@@ -62,7 +78,9 @@ export async function request(method, path, body, authorization = ticket && `Bea
 }
 
 export function askForLogIn() {
+  const hadSession = isLoggedIn();
   keep(null);
+  if (hadSession) window.dispatchEvent(new Event('session-ended'));
   window.dispatchEvent(new Event('log-in-needed'));
 }
 
@@ -70,7 +88,7 @@ export function askForLogIn() {
 export async function logIn(user, password) {
   const credentials = String.fromCharCode(...new TextEncoder().encode(`${user}:${password}`));
   const wanted = {topics: ['*'], operations: ['all'], label: 'console'};
-  keep((await request('POST', 'v1/tickets', wanted, `Basic ${btoa(credentials)}`)).ticket);
+  keep((await request('POST', 'v1/tickets', wanted, {authorization: `Basic ${btoa(credentials)}`})).ticket);
   window.dispatchEvent(new Event('logged-in'));
 }
 

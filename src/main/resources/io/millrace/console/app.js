@@ -1,5 +1,5 @@
 // The frame: sections, keys, finding things, the log-in, and the state of the connection.
-import {html, render, useEffect, useRef, useState, useAnswer, useSubmit, Dialog, Failed, Text, groupAddress, say, topicAddress} from './ui.js';
+import {html, render, useEffect, useRef, useState, useAnswer, useSubmit, Dialog, Failed, Text, groupAddress, say, sayFailed, topicAddress} from './ui.js';
 import {useCluster, useProblems, useTopics} from './answers.js';
 import {isLoggedIn, later, logIn, logOut} from './api.js';
 import {applyTheme, clock, duration, plural, setView, view} from './format.js';
@@ -23,10 +23,12 @@ const MANUAL = new Map([
   ['config', 'docs/operate/configuration.html#dynamic-configuration'],
 ]);
 const LOOK_MS = 2000;
+const SESSION_MS = 5000;
 const PREFIX_MS = 1200;
 const SETTLE_MS = 2000;
 
 let turns = 0;
+let sessions = 0;
 const decoded = (part) => { try { return decodeURIComponent(part); } catch { return part; } };
 
 /** What the address names, and the number of the visit. Links to the first console name a topic alone. */
@@ -175,6 +177,20 @@ function settleFocus(from) {
   setTimeout(look);
 }
 
+/**
+ * The name of the user; empty for an anonymous one. Asking finds the end of a session, and another user behind a sign-on proxy.
+ * @returns {string}
+ */
+function useUser() {
+  const name = useAnswer('v1/whoami', SESSION_MS).answer?.user.replace(/^User:(ANONYMOUS$)?/, '') ?? '';
+  const last = useRef(name);
+  useEffect(() => {
+    if (last.current && last.current !== name) window.dispatchEvent(new Event('session-ended'));
+    last.current = name;
+  }, [name]);
+  return name;
+}
+
 const pageOf = (at) => at.parts.slice(0, 2).join('/');
 
 function App() {
@@ -186,6 +202,7 @@ function App() {
   const cluster = useCluster(60000);
   const reach = useReach();
   const prefix = useRef(0);
+  const user = useUser();
 
   useEffect(() => {
     let page = pageOf(place());
@@ -230,16 +247,25 @@ function App() {
       <a class="manual" href=${MANUAL.get(section) ?? 'docs/'}>Docs</a>
       <button class="quiet" onClick=${() => setOpen('help')} aria-label="Shortcuts and display">?</button>
       ${locked ? html`<button onClick=${() => setOpen('login')}>Log in</button>` : html`<span class="reach ${reach.ok && !reach.lapsed ? '' : 'lost'}" role="status">${reach.lapsed ? 'no lease' : reach.ok ? 'connected' : 'unreachable'}</span>`}
-      ${!locked && isLoggedIn() && html`<button class="quiet" onClick=${logOut}>Log out</button>`}
+      ${!locked && user && html`<span class="who" title="Logged in"><${Text} of=${user} /></span>`}
+      ${!locked && isLoggedIn() && html`<button class="quiet" onClick=${() => logOut().catch(sayFailed)}>Log out</button>`}
     </header>
     ${!reach.ok && html`<p class="lost-line" role="alert">This node has not responded since ${clock(reach.since, false, false)}. The data shown is from that time. Retrying every 2 s; live records will resume where they stopped.</p>`}
     ${reach.lapsed && html`<${NoController} />`}
     <main id="main">${locked && !cluster.answer ? html`<h1 tabindex="-1">Log in to see this cluster</h1>` : html`<${Page} ...${at} />`}</main>
-    <footer><span>Millrace ${cluster.answer?.serverVersion}</span><span id="said" role="status"></span></footer>
+    <footer><span>Millrace ${cluster.answer?.serverVersion}</span></footer>
     ${open === 'find' && html`<${Find} sections=${sections} close=${close} />`}
     ${open === 'help' && html`<${Help} close=${close} />`}
     ${open === 'login' && html`<${LogIn} close=${close} />`}`;
 }
 
+/** Draws a new page, so that nothing of an earlier session remains. */
+const begin = () => render(html`<${App} key=${++sessions} />`, document.getElementById('app'));
+
 applyTheme();
-render(html`<${App} />`, document.getElementById('app'));
+window.addEventListener('session-ended', () => {
+  say('');
+  sayFailed(null);
+  begin();
+});
+begin();

@@ -47,6 +47,7 @@ const UNIT_MS = {s: 1000, m: 60000, h: 3600000, d: 86400000};
 
 export const duration = known((ms) => {
   const s = Number(ms) / 1000;
+  if (Number.isNaN(s)) return UNKNOWN;
   if (s < 0 || s > 1e11) return 'forever';
   if (s === 0) return '0 s';
   for (const [unit, size] of [['day', 86400], ['h', 3600]]) {
@@ -71,17 +72,29 @@ export function clock(ms, withDay = false, withMillis = true) {
   return `${withDay ? day : ''}${two(part('Hours'))}:${two(part('Minutes'))}:${two(part('Seconds'))}${withMillis ? `.${two(part('Milliseconds'), 3)}` : ''}`;
 }
 
-/** When somebody says `15:28`, `2 h ago` or `2026-12-18 15:28`; NaN if it is none of these. */
+/** @type {(ms: number | string) => string} */
+const dayOf = (ms) => clock(ms, true).slice(0, 10);
+
+/**
+ * The date of a time; empty for today.
+ * @param {number | string} ms
+ */
+export const otherDay = (ms) => dayOf(ms) === dayOf(Date.now()) ? '' : dayOf(ms);
+
+/** When somebody says `15:28`, `2 h ago`, `2026-12-18 15:28`, a time with its offset, or milliseconds; NaN if that does not exist. */
 export function instant(text) {
-  const ago = /^\s*(\d+)\s*(s|min|h|d|days?)(\s+ago)?\s*$/.exec(text);
-  if (ago) return Date.now() - ago[1] * UNIT_MS[ago[2][0]];
-  const [, day, hour, rest] = /^\s*(\d{4}-\d\d-\d\d)?[ T]*(?:(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?))?\s*$/.exec(text) || [];
-  if (!day && !hour) return NaN;
-  return Date.parse(`${day || clock(Date.now(), true).slice(0, 10)}T${hour ? two(hour) + rest : '00:00'}${view.clock === 'utc' ? 'Z' : ''}`);
+  const ago = /^\s*(\d+(?:\.\d+)?)\s*(s|min|h|d|days?)(\s+ago)?\s*$/.exec(text);
+  if (ago) return Math.round(Date.now() - ago[1] * UNIT_MS[ago[2][0]]);
+  if (/^\s*\d{13}\s*$/.test(text)) return Number(text);
+  const [, given, hour, rest, zone] = /^\s*(\d{4}-\d\d-\d\d)?[ T]*(?:(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?))? ?(Z|UTC|[+-]\d\d:\d\d)?\s*$/.exec(text) || [];
+  const day = given || dayOf(Date.now());
+  // Date.parse takes the 31st of February for a day in March.
+  if ((!given && !hour) || new Date(`${day}T00:00Z`).getUTCDate() !== Number(day.slice(8))) return NaN;
+  return Date.parse(`${day}T${hour ? two(hour) + rest : '00:00'}${zone?.replace('UTC', 'Z') ?? (view.clock === 'utc' ? 'Z' : '')}`);
 }
 
 /** `6 h` as milliseconds; anything else as it is. */
 export function milliseconds(text) {
-  const m = /^\s*(\d+)\s*(ms|s|min|h|d|days?)\s*$/.exec(text);
-  return m ? String(m[2] === 'ms' ? m[1] : m[1] * UNIT_MS[m[2][0]]) : text;
+  const m = /^\s*(\d+(?:\.\d+)?)\s*(ms|s|min|h|d|days?)\s*$/.exec(text);
+  return m ? String(Math.round(m[1] * (m[2] === 'ms' ? 1 : UNIT_MS[m[2][0]]))) : text;
 }

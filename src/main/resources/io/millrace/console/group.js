@@ -1,7 +1,7 @@
 // One consumer group: why it is behind, its members and positions, and moving them.
-import {html, useEffect, useState, useAnswer, useLinked, useSubmit, Awaited, Confirm, Dialog, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Why, groupAddress, say} from './ui.js';
+import {html, useState, useAnswer, useLinked, usePlan, Awaited, Confirm, Dialog, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Why, groupAddress, say} from './ui.js';
 import {behind} from './answers.js';
-import {request} from './api.js';
+import {call, request} from './api.js';
 import {Chart} from './chart.js';
 import {UNKNOWN, clock, count, duration, instant, plural, short} from './format.js';
 import {stateOf} from './groups.js';
@@ -31,7 +31,7 @@ export default function Group({name, tab = 'partitions', query}) {
     <${Tabs} label="About this group" current=${tab} tabs=${[['partitions', 'Partitions', groupAddress(name)], ...(isQueue ? [['records', 'Records', groupAddress(name, '/records')], ['dead', 'Dead letters', groupAddress(name, '/dead')]] : []), ['members', `Members ${g.members.length}`, groupAddress(name, '/members')]]} />
     ${tab === 'members' ? html`<${Members} group=${g} />` : isQueue && tab !== 'partitions' ? html`<${OnDemand} key=${tab} file="jobs" name=${name} dead=${tab === 'dead'} changed=${again} close=${() => location.reload()} />` : isQueue ? html`<${OnDemand} file="queue" partitions=${g.partitions} close=${() => location.reload()} />` : html`<${Positions} group=${g} skip=${setSkip} />`}
     ${skip && html`<${OnDemand} file="skip" group=${g} ...${skip} close=${() => { setSkip(null); again(); why.again(); }} />`}
-    ${move && html`<${Move} name=${name} topics=${topics} close=${() => { setMove(false); again(); }} />`}
+    ${move && html`<${Move} name=${name} topics=${topics} members=${g.members.length} close=${() => { setMove(false); again(); }} />`}
     ${remove && html`<${Confirm} title="Delete the group" name=${name} label="Delete the group" close=${() => setRemove(false)} run=${async () => { await request('DELETE', groupPath(name)); say(`${name} is deleted.`); location.hash = '#/groups'; }}>
       <p><strong>This deletes its ${plural(g.partitions.length, 'committed offset')}.</strong> Consumers with this group id then start at the earliest or latest offset. No records are deleted, and the group's settings stay.</p><//>`}`;
 }
@@ -68,40 +68,36 @@ function Positions({group, skip}) {
   ]} />`;
 }
 
-/** Moves positions after showing what that would do. */
-function Move({name, topics, close}) {
+/** Moves positions to those that it has shown. */
+function Move({name, topics, members, close}) {
   const [topic, setTopic] = useState(topics[0]);
   const [to, setTo] = useState('timestamp');
-  const [time, setTime] = useState('1 h ago');
-  const [plan, setPlan] = useState(null);
-  const url = groupPath(name, '/positions');
-  const body = {topic, to, ...(to === 'timestamp' && {timestampMs: String(Math.round(instant(time)))})};
-  const isKnown = to !== 'timestamp' || !Number.isNaN(instant(time));
-  const {submit, error, setError} = useSubmit(async () => {
-    const moved = await request('POST', url, body);
-    say(`${plural(moved.partitions.length, 'offset')} reset.`);
+  const [time, setTime] = useState(() => ({text: '1 h ago', ms: instant('1 h ago')}));
+  const body = {topic, to, ...(to === 'timestamp' && {timestampMs: String(time.ms)}), validateOnly: true};
+  const isKnown = to !== 'timestamp' || !Number.isNaN(time.ms);
+  const {plan, submit, error} = usePlan(isKnown && JSON.stringify([body, members]), () => request('POST', groupPath(name, '/positions'), body), async (shown) => {
+    const {offsets} = await call('resetOffsets', {group: name, offsets: shown.partitions.map((p) => ({topic, partition: p.partition, offset: p.to}))});
+    const failed = offsets.filter((each) => each.errorCode);
+    if (failed.length > 0) throw new Error(`${failed.length} of ${plural(offsets.length, 'offset')} could not be reset: ${failed[0].errorMessage}`);
+    say(`${plural(offsets.length, 'offset')} reset.`);
     close();
   });
-  useEffect(() => {
-    let over = false;
-    setPlan(null);
-    if (isKnown) request('POST', url, {...body, validateOnly: true}).then((p) => { if (!over) { setPlan(p); setError(null); } }, (e) => !over && setError(e));
-    return () => { over = true; };
-  }, [topic, to, time]);
-  // A partition without a position has nothing that could be read again or left out.
-  const by = (p) => p.from === null ? 0 : p.to - p.from;
-  const again = (plan?.partitions || []).reduce((sum, p) => sum + Math.max(0, -by(p)), 0);
-  const skipped = (plan?.partitions || []).reduce((sum, p) => sum + Math.max(0, by(p)), 0);
+  const known = (plan?.partitions || []).filter((p) => p.from !== null);
+  const by = (p) => p.to - p.from;
+  const again = known.reduce((sum, p) => sum + Math.max(0, -by(p)), 0);
+  const skipped = known.reduce((sum, p) => sum + Math.max(0, by(p)), 0);
+  const unset = (plan?.partitions.length ?? 0) - known.length;
   const changes = plan?.partitions.some((p) => p.from !== p.to);
-  const effects = [again && `${plural(again, 'record')} would be read again`, skipped && `${plural(skipped, 'record')} would be skipped`].filter(Boolean);
-  const effect = !plan ? ' ' : effects.length ? `${effects.join(', and ')}.` : changes ? 'Offsets would be set for partitions that have none.' : 'Nothing would change.';
+  const effects = [again && `${plural(again, 'record')} would be read again`, skipped && `${plural(skipped, 'record')} would be skipped`,
+    unset && `${plural(unset, 'partition')} without an offset would get one, so ${unset === 1 ? 'its' : 'their'} earlier records would not be read`].filter(Boolean);
+  const effect = !plan ? ' ' : effects.length ? `${effects.join(', and ')}.` : 'Nothing would change.';
   return html`<${Dialog} title=${html`Reset the offsets of <${Text} of=${name} />`} close=${close} wide><form class="stack" onSubmit=${submit}>
     <div class="two"><label><span>Topic</span><select value=${topic} onChange=${(e) => setTopic(e.target.value)}>${topics.map((t) => html`<option value=${t}>${t}</option>`)}</select></label>
       <label><span>To</span><select value=${to} onChange=${(e) => setTo(e.target.value)}><option value="timestamp">a time</option><option value="earliest">the earliest offset</option><option value="latest">the latest offset</option></select></label>
-      ${to === 'timestamp' && html`<label><span>Time</span><input value=${time} aria-invalid=${!isKnown} onInput=${(e) => setTime(e.target.value)} /><small>${isKnown ? clock(instant(time), true, false) : 'like 15:28, 2 h ago or 2026-12-18 15:28'}</small></label>`}</div>
+      ${to === 'timestamp' && html`<label><span>Time</span><input value=${time.text} aria-invalid=${!isKnown} onInput=${({target: {value}}) => setTime({text: value, ms: instant(value)})} /><small>${isKnown ? clock(time.ms, true, false) : 'like 15:28, 2 h ago or 2026-12-18 15:28'}</small></label>`}</div>
     <p class="effect ${skipped ? 'warn' : ''}" role="status">${effect}</p>
     <div class="plan" tabindex="0" role="group" aria-label="Preview of the reset"><${Table} rows=${plan?.partitions || []} id=${(p) => p.partition} columns=${[
-      ['Partition', 'w8', (p) => p.partition], ['Current', 'num wide', (p) => count(p.from)], ['New', 'num wide', (p) => count(p.to)], ['Difference', 'num p2', (p) => `${by(p) > 0 ? '+' : ''}${count(by(p))}`]]} /></div>
+      ['Partition', 'w8', (p) => p.partition], ['Current', 'num wide', (p) => count(p.from)], ['New', 'num wide', (p) => count(p.to)], ['Difference', 'num p2', (p) => p.from === null ? 'unknown' : `${by(p) > 0 ? '+' : ''}${count(by(p))}`]]} /></div>
     <${Failed} error=${error} />
     ${plan?.message && html`<p class="note"><${Text} of=${plan.message} /></p>`}
     <p class="actions"><button class="main" disabled=${!plan?.allowed || !changes}>Reset ${plan ? plural(plan.partitions.length, 'offset') : ''}</button></p></form><//>`;

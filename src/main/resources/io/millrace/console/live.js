@@ -19,7 +19,7 @@ const BACK = '2';
  *
  * @param first how many records that are there already come first
  * @param wants whether records are wanted now; otherwise no credit is granted
- * @param listener gets `{records}`, the newest first, `sampled` if there were more, `lost` while there is no connection, and a `note` from the server
+ * @param listener gets `{records}`, the newest first, `gaps` with the ranges that were left out before them, `lost` while there is no connection, and a `note` from the server
  */
 export function follow(topic, {partitions, partition, first, wants}, listener) {
   const read = partition === undefined ? partitions : 1;
@@ -30,7 +30,7 @@ export function follow(topic, {partitions, partition, first, wants}, listener) {
   let seeking;
   /** Whether the connection has shown all that was there when it began. */
   let current;
-  let sampled = false;
+  let gaps = [];
   let arrived = [];
   let heardAt;
   let pingedAt;
@@ -56,9 +56,11 @@ export function follow(topic, {partitions, partition, first, wants}, listener) {
 
   /** After a seek to the newest records no partition goes back to what was read already. */
   const onNewest = (newest) => {
+    if (arrived.length > 0) flush();
     const back = newest.filter((p) => BigInt(p.nextOffset) < BigInt(positions.get(p.partition) ?? 0)).map((p) => p.partition);
     newest.filter((p) => !back.includes(p.partition)).forEach((p) => {
-      sampled ||= positions.has(p.partition) && p.nextOffset !== positions.get(p.partition);
+      const from = positions.get(p.partition);
+      if (from !== undefined && from !== p.nextOffset) gaps.push({partition: p.partition, from, to: p.nextOffset});
       positions.set(p.partition, p.nextOffset);
     });
     if (back.length > 0) {
@@ -75,7 +77,8 @@ export function follow(topic, {partitions, partition, first, wants}, listener) {
   const flush = () => {
     const records = arrived.sort((a, b) => b.timestampMs - a.timestampMs || b.offset - a.offset);
     arrived = [];
-    listener({records, sampled});
+    listener({records, gaps: records.length > 0 ? gaps : []});
+    if (records.length > 0) gaps = [];
   };
 
   const take = (message) => {
@@ -153,7 +156,6 @@ export function follow(topic, {partitions, partition, first, wants}, listener) {
     }
     if (seeking || document.hidden || !wants()) return;
     if (credit.records > 0 && credit.bytes > 0) {
-      sampled = false;
       grant();
     } else {
       seeking = true;

@@ -1,5 +1,5 @@
 // The plans of replica moves: their effect on disks, and their progress.
-import {html, useState, useAnswer, useSubmit, Dialog, Failed, Table, say} from './ui.js';
+import {html, useState, useAnswer, usePlan, Dialog, Failed, Table, say} from './ui.js';
 import {request} from './api.js';
 import {UNKNOWN, bytes, count, duration, percent, plural} from './format.js';
 
@@ -44,16 +44,16 @@ export function Plan({plan}) {
  * @param {{hasPlans: boolean, close: () => void}} props
  */
 function Rebalance({hasPlans, close}) {
-  const {answer: plan, error: refusal} = useAnswer(hasPlans && 'v1/cluster/plan?action=rebalance');
-  const {submit, error} = useSubmit(async () => {
+  const ask = async () => hasPlans ? request('GET', 'v1/cluster/plan?action=rebalance') : {};
+  const {plan, submit, error} = usePlan('rebalance', ask, async () => {
     const {moves} = await request('POST', 'v1/cluster/rebalance');
     say(moves ? `${plural(moves, 'partition moves', 'partitions move')}.` : 'No partition moves.');
     close();
-  });
+  }, (/** @type {{moves?: number}} */ shown) => shown.moves);
   return html`<${Dialog} title="Rebalance the cluster" close=${close}><form class="stack" onSubmit=${submit}>
     <p>This evens out disk use, replicas and leaders. It includes manually assigned topics.</p>
-    ${plan && html`<${Plan} plan=${plan} />`}<${Failed} error=${error || refusal} />
-    <p class="actions"><button class="main" disabled=${hasPlans && !plan && !refusal}>Rebalance</button></p></form><//>`;
+    ${hasPlans && plan && html`<${Plan} plan=${plan} />`}<${Failed} error=${error} />
+    <p class="actions"><button class="main" disabled=${!plan}>Rebalance</button></p></form><//>`;
 }
 
 /**

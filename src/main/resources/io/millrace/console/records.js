@@ -1,9 +1,9 @@
 // The records of a topic: as they come, by time or offset, with a text; one of them opened.
-import {html, useEffect, useRef, useState, useAnswer, Copy, Failed, OnDemand, Text, say, timelineAddress, topicAddress} from './ui.js';
+import {html, useEffect, useRef, useState, useAnswer, Copy, Failed, More, OnDemand, Text, sayFailed, timelineAddress, topicAddress} from './ui.js';
 import {later, request} from './api.js';
-import {bytes, clock, count, instant, plural, short} from './format.js';
+import {bytes, clock, count, instant, otherDay, plural, short} from './format.js';
 import {follow} from './live.js';
-import {pieces, readOne} from './search.js';
+import {fill, pieces, readOne} from './search.js';
 import {asJson, decode, hex, oneLine, pretty, spacedHex, toRow, visible} from './value.js';
 
 const ROWS = 200;
@@ -13,11 +13,12 @@ const SCANNED = 3e7;
 /** So many pages are remembered for turning back. */
 const TRAIL = 200;
 const LOOK_MS = 2000;
+const BEHIND_MS = 200;
 const WAYS = [['live', 'Live'], ['newest', 'Newest'], ['timestamp', 'time', 'From a '], ['offset', 'offset', 'From an '], ['earliest', 'start', 'From the ']];
 
 /**
  * Searches for a page, and tells it as it grows. A page lies between two places in all partitions, `older` and `newer`, from which
- * its neighbours are searched: so no record is left out or shown twice, whatever is written meanwhile.
+ * its neighbours are searched: so no record is left out or shown twice, whatever is written meanwhile. Returns where it began.
  * @param {string} url
  * @param {{from: string, next: string, isNewestFirst: boolean, trail?: object[]}} step `trail` has the pages that led here, the last one first
  * @param {{stopped: boolean}} signal
@@ -36,29 +37,48 @@ async function search(url, {from, next, isNewestFirst, trail = []}, signal, prog
     const over = done || found.length >= PAGE || scanned > SCANNED;
     progress({records: isNewestFirst === (onward === 'older') ? [...found] : found.toReversed(), scanned, reached: piece.reachedMs, busy: !over, over, done, missing, onward, [onward]: piece.next, [back]: start,
       trail, again: {from, next: start}});
-    if (over) return;
+    if (over) break;
+  }
+  return start;
+}
+
+/**
+ * Follows the records that match from a search's cursor on, and leaves none out.
+ * @param {string} url
+ * @param {string} next
+ * @param {() => boolean} wants
+ * @param {(news: object) => void} add
+ * @param {{stopped: boolean}} signal
+ */
+async function watch(url, next, wants, add, signal) {
+  while (!signal.stopped) {
+    let isBehind = false;
+    if (wants()) {
+      const piece = await request('GET', `${url}&from=earliest&limit=${ROWS}${parameters({next})}`).catch((error) => ({error}));
+      if (signal.stopped) return;
+      isBehind = !piece.error && !piece.done;
+      add(piece.error ? {records: [], note: piece.error.message} : {records: piece.records.map((r) => toRow(r)).reverse(), isBehind});
+      next = piece.next ?? next;
+    }
+    await new Promise((resolve) => { later(resolve, isBehind ? BEHIND_MS : LOOK_MS); });
   }
 }
 
-/** Follows new records that match: the server looks for them, and begins at the end again if it falls behind. */
-function watch(url, wants, add) {
-  let next = '';
-  let over = false;
-  let cancel = () => {};
-  const look = async () => {
-    if (wants()) {
-      try {
-        const piece = await request('GET', next ? `${url}&from=earliest${parameters({next})}` : `${url}&from=timestamp:${Date.now()}`);
-        if (!over) add({records: piece.records.map((r) => toRow(r)).reverse(), sampled: !piece.done});
-        next = piece.done ? piece.next : '';
-      } catch (error) {
-        over ||= !next && error.status === 400; // the search shows a bad query; all else is asked again
-      }
-    }
-    if (!over) cancel = later(look, LOOK_MS);
-  };
-  look();
-  return () => { over = true; cancel(); };
+/**
+ * The records with the mark of the gaps below the last one.
+ * @type {(records: Record<string, any>[], gaps?: object[]) => Record<string, any>[]}
+ */
+const marked = (records, gaps = []) => gaps.length > 0 ? records.with(-1, {...records.at(-1), gaps}) : records;
+
+/**
+ * Whether a live list of all records ends before the oldest record of some partition.
+ * @param {Record<string, any>[]} records
+ * @param {Record<string, any>[]} partitions
+ */
+function hasOlder(records, partitions) {
+  const oldest = new Map(partitions.map((p) => [p.partition, BigInt(p.endOffset ?? 0)]));
+  records.filter((r) => BigInt(r.offset) < oldest.get(r.partition)).sort((a, b) => b.offset - a.offset).forEach((r) => oldest.set(r.partition, BigInt(r.offset)));
+  return partitions.some((p) => oldest.get(p.partition) > BigInt(p.startOffset ?? 0));
 }
 
 /** @type {(fields: Record<string, string>) => string} */
@@ -84,7 +104,7 @@ export function Records({topic, query, writeLike, isErased, erase}) {
   const [asked, setAsked] = useState(typed);
   const {match, where, select} = asked;
   const narrowed = match || where;
-  const searchedKey = /(?:^|\s)key:(\S+)/.exec(match)?.[1];
+  const searchedKey = (/(?:^|\s)key:"([^"]+)"/.exec(match) ?? /^key:(.+)/.exec(match) ?? /\skey:(\S+)/.exec(match))?.[1];
   const [loaded, setState] = useState({records: [], busy: true});
   const state = {...loaded, records: loaded.records.filter((r) => !isErased(r))};
   const [live, setLive] = useState({});
@@ -108,9 +128,25 @@ export function Records({topic, query, writeLike, isErased, erase}) {
     waiting.current = [];
     setState((old) => {
       const seen = new Set(old.records.map((r) => r.id));
-      return {...old, busy: false, records: fresh.filter((r) => !seen.has(r.id) && seen.add(r.id)).concat(old.records).slice(0, ROWS)};
+      const all = fresh.filter((r) => !seen.has(r.id) && seen.add(r.id)).concat(old.records);
+      return {...old, busy: false, records: all.slice(0, ROWS), done: old.done && all.length < ROWS};
     });
   };
+  const wants = () => now.current.wants;
+  const add = ({records, gaps, ...how}) => {
+    setLive({...how, sampled: gaps?.length > 0});
+    if (records.length > 0 || !how.lost) show(marked(records, gaps));
+  };
+  const fillBelow = async (above) => {
+    setPaused(true);
+    const {records, gaps} = await fill(name, above.gaps, ROWS);
+    setState((old) => ({...old, records: old.records.flatMap((r) => r === above ? marked([{...r, gaps: null}, ...records], gaps) : r)}));
+  };
+  useEffect(() => {
+    const written = () => { setOpen(null); setHeld(false); };
+    window.addEventListener('written', written);
+    return () => window.removeEventListener('written', written);
+  }, []);
   useEffect(() => { if (!still && waiting.current.length > 0) show([]); }, [still]);
 
   const from = way === 'timestamp' ? `timestamp:${since}` : way === 'offset' ? `offset:${at.offset || 0}` : way === 'live' ? 'newest' : way;
@@ -131,35 +167,30 @@ export function Records({topic, query, writeLike, isErased, erase}) {
     const signal = {stopped: false};
     const stop = () => { signal.stopped = true; };
     waiting.current = [];
-    if (way === 'live' && !narrowed && !select) {
+    if (way === 'timestamp' && Number.isNaN(since)) {
       setState({records: [], busy: true});
       return stop;
+    }
+    if (way === 'live' && !narrowed && !select) {
+      setState({records: [], busy: true});
+      return follow(name, {partitions: topic.partitions.length, partition: partition === '' ? undefined : Number(partition), first: PAGE, wants}, add);
     }
     setState((old) => turn ? {...old, error: null, busy: true} : {records: old.records, busy: true});
     // A page stays until the next one has a record.
     const progress = (page) => setState((old) => turn && page.records.length === 0 && (page.done || page.busy)
       ? {...old, busy: page.busy, scanned: page.scanned, missing: page.missing, end: page.done && page.onward} : page);
-    search(find, {from, next: '', ...turn, isNewestFirst}, signal, progress).catch((error) => !signal.stopped && setState((old) => turn ? {...old, busy: false, error} : {records: [], error}));
+    search(find, {from, next: '', ...turn, isNewestFirst}, signal, progress)
+      .then((newest) => way === 'live' && watch(find, newest, wants, add, signal))
+      .catch((error) => !signal.stopped && setState((old) => turn ? {...old, busy: false, error} : {records: [], error}));
     return stop;
   }, [question, turn]);
 
-  useEffect(() => {
-    if (way !== 'live') return undefined;
-    const wants = () => now.current.wants;
-    const add = ({records, ...how}) => {
-      setLive(how);
-      if (records.length > 0 || !how.lost) show(records);
-    };
-    if (narrowed || select) return watch(find, wants, add);
-    return follow(name, {partitions: topic.partitions.length, partition: partition === '' ? undefined : Number(partition), first: PAGE, wants}, add);
-  }, [way, find]);
-
   // The address leads back to what is shown, so it can be sent to somebody.
-  useAddress(name, {from: way === 'live' ? '' : way, at: at[way] || '', partition, ...asked, open: open?.id || ''});
+  useAddress(name, {from: way === 'live' ? '' : way, at: way === 'timestamp' && since ? new Date(since).toISOString() : at[way] || '', partition, ...asked, open: open?.id || ''});
   useEffect(() => {
     const [p, offset] = (query.get('open') || '').split(':');
     if (!offset) return;
-    readOne(name, Number(p), offset).then((r) => setOpen(toRow(r)), () => say('That record no longer exists.'));
+    readOne(name, Number(p), offset).then((r) => setOpen(toRow(r)), sayFailed);
   }, []);
 
   const step = (by) => {
@@ -191,7 +222,7 @@ export function Records({topic, query, writeLike, isErased, erase}) {
   };
   const setTime = (text) => {
     setAt({...at, timestamp: text});
-    if (instant(text)) setSince(instant(text));
+    setSince(instant(text));
   };
 
   const liveStatus = () => {
@@ -200,7 +231,10 @@ export function Records({topic, query, writeLike, isErased, erase}) {
     if (live.lost) return 'Resumes when this node is reachable';
     if (live.note) return oneLine(live.note);
     if (still) return 'Paused while you are in the list';
-    return live.sampled ? `A sample of ${short(topic.recordsInPerSecond)} per second` : state.busy ? ' ' : 'Showing all new records';
+    if (live.isBehind) return 'Catching up with new records';
+    if (live.sampled && topic.recordsInPerSecond > PAGE) return `A sample of ${short(topic.recordsInPerSecond)} per second`;
+    if (state.records.some((r) => r.gaps)) return 'Showing new records, with gaps where they came too fast';
+    return state.busy ? ' ' : 'Showing all new records';
   };
   const status = () => {
     if (state.error) return ' ';
@@ -211,6 +245,7 @@ export function Records({topic, query, writeLike, isErased, erase}) {
     return state.over ? `${plural(state.records.length, 'record')}${way === 'timestamp' && !turn ? ` from ${clock(since, true, false)} on` : ''}` : ' ';
   };
   const nothing = () => narrowed ? 'No matching records.' : way === 'live' ? 'No record yet. New records appear here as they arrive.' : way === 'newest' ? 'No record yet.' : 'No records after that point.';
+  const isCut = narrowed || select ? !state.done : state.records.length > 0 && hasOlder(state.records, topic.partitions.filter((p) => partition === '' || p.partition === Number(partition)));
   // Newer records can always come, older ones cannot.
   const isOldest = state.end === 'older' || (state.done && state.onward === 'older') || (!turn && way === 'earliest');
   const pager = (label) => html`<nav class="actions pager" aria-label=${label}>${(isNewestFirst ? ['Newer', 'Older'] : ['Older', 'Newer']).map((side) => html`<button class="quiet" disabled=${!state.older || (side === 'Older' && isOldest)}
@@ -236,9 +271,10 @@ export function Records({topic, query, writeLike, isErased, erase}) {
     <div class="split ${open ? 'opened' : ''}" onKeyDown=${keys}>
       <div class="rows">
         <table class="records" ref=${table} onMouseEnter=${() => setHeld(true)} onMouseLeave=${() => setHeld(false)} onFocusIn=${() => setHeld(true)} onFocusOut=${() => setHeld(false)}><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th class="rkey ${keyWidth(state.records)}">Key</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
-          <tbody>${state.records.map((r, i) => html`<${Row} key=${i} topic=${name} record=${r} current=${open?.id === r.id} choose=${setOpen} />`)}</tbody></table>
+          <tbody>${state.records.map((r, i) => html`<${Row} key=${i} topic=${name} record=${r} current=${open?.id === r.id} choose=${setOpen} fill=${() => fillBelow(r).catch(sayFailed)} />`)}</tbody></table>
+        ${way === 'live' && !state.busy && !state.error && isCut && html`<${More} label="Page through all" more=${() => setWay('newest')}>${narrowed ? 'Older records may match too.' : 'Older records are not shown.'}<//>`}
         ${!state.busy && !state.error && state.records.length === 0 && (state.done || !narrowed) && html`<p class="empty">${nothing()}</p>`}
-        ${state.over && !state.busy && !state.done && !state.end && state.records.length < PAGE && way !== 'live' && html`<p class="more">Searched ${short(state.scanned)} records, as far as ${clock(state.reached, true, false)}. <button onClick=${() => turnTo(state.onward)}>Search further</button></p>`}
+        ${state.over && !state.busy && !state.done && !state.end && state.records.length < PAGE && way !== 'live' && html`<${More} label="Search further" more=${() => turnTo(state.onward)}>Searched ${short(state.scanned)} records, as far as ${clock(state.reached, true, false)}.<//>`}
         ${way !== 'live' && state.records.length > 15 && pager('Pages, below the list')}
       </div>
       ${open && html`<${Opened} key=${open.id} record=${select ? {...open, isCut: true} : open} topic=${name} step=${step} close=${shut} writeLike=${writeLike} erase=${!topic.keyIndex && !topic.compact && !open.erased && erase} />`}
@@ -273,9 +309,18 @@ export function KeyLink({topic, record, children, fallback = null, tabindex}) {
  */
 export const ValueLine = ({record: r}) => html`<bdi>${r.erased ? html`<i>${r.erased.offset ? `marker: offset ${r.erased.offset} is erased` : 'marker: a key is erased'}</i>` : r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi>`;
 
-const Row = ({topic, record: r, current, choose}) => html`<tr class=${current ? 'current' : ''} onClick=${() => choose(r)}>
-  <td class="time"><button class="open">${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></button></td><td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
-  <td class="rkey" title=${r.keyLine}><bdi><${KeyLink} topic=${topic} record=${r} tabindex=${-1} fallback=${r.keyLine ?? html`<i>none</i>`}>${r.keyLine}<//></bdi></td><td class="value"><${ValueLine} record=${r} /></td><td class="num size p3">${bytes(r.size)}</td></tr>`;
+/**
+ * A record's time, with its date unless that is today.
+ * @param {{ms: string}} props
+ */
+export const Time = ({ms}) => html`${otherDay(ms) && html`<span class="day">${otherDay(ms)} </span>`}${clock(ms)}`;
+
+/** @param {{gaps: {from: string, to: string}[], load: () => void}} props */
+const Gap = ({gaps, load}) => html`<tr class="gap"><td colspan="3">Up to ${plural(gaps.reduce((sum, gap) => sum + (gap.to - gap.from), 0), 'record')} not shown. <button class="quiet tight" onClick=${load}>Load them</button></td></tr>`;
+
+const Row = ({topic, record: r, current, choose, fill: load}) => html`<tr class=${current ? 'current' : ''} onClick=${() => choose(r)}>
+  <td class="time"><button class="open"><${Time} ms=${r.timestampMs} /><span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></button></td><td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
+  <td class="rkey" title=${r.keyLine}><bdi><${KeyLink} topic=${topic} record=${r} tabindex=${-1} fallback=${r.keyLine ?? html`<i>none</i>`}>${r.keyLine}<//></bdi></td><td class="value"><${ValueLine} record=${r} /></td><td class="num size p3">${bytes(r.size)}</td></tr>${r.gaps && html`<${Gap} gaps=${r.gaps} load=${load} />`}`;
 
 /** Longer values are shown so far, until somebody asks for the rest. */
 const SHOWN = 50000;
@@ -307,7 +352,7 @@ function Opened({record, topic, step, close, writeLike, erase}) {
   const head = useRef();
   useEffect(() => {
     let over = false;
-    if (record.isCut) readOne(topic, record.partition, record.offset).then((r) => !over && setWhole(r), (e) => say(e.message));
+    if (record.isCut) readOne(topic, record.partition, record.offset).then((r) => !over && setWhole(r), sayFailed);
     if (matchMedia('(max-width: 900px)').matches) head.current.focus();
     return () => { over = true; };
   }, []);

@@ -24,10 +24,10 @@ async function readPage(url) {
 export function Rows({topic: {name}, query, isErased}) {
   const [typed, setTyped] = useState(query.get('prefix') ?? '');
   // The cursors are those of the pages that led here, and of this one.
-  const [{prefix, cursors}, setAsked] = useState({prefix: typed, cursors: []});
+  const [{prefix, cursors}, setAsked] = useState({prefix: typed, cursors: history.state?.cursors ?? []});
   const url = `v1/topics/${encodeURIComponent(name)}/rows?decode=schema&prefix=${encodeURIComponent(prefix)}${cursors.length > 0 ? `&after=${cursors.at(-1)}` : ''}`;
   const {answer, error, stale, again} = useAnswer(url, REFRESH_MS, readPage);
-  useEffect(() => history.replaceState(null, '', topicAddress(name, `/rows${prefix && `?prefix=${encodeURIComponent(prefix)}`}`)), [prefix]);
+  useEffect(() => history.replaceState({cursors}, '', topicAddress(name, `/rows${prefix && `?prefix=${encodeURIComponent(prefix)}`}`)), [prefix, cursors]);
   const list = (/** @type {string} */ text) => setAsked({prefix: text, cursors: []});
   /** @type {Json[]} */
   const rows = answer && !(stale && error) ? answer.rows.filter((/** @type {Json} */ row) => !isErased(row)) : [];
@@ -40,7 +40,7 @@ export function Rows({topic: {name}, query, isErased}) {
     <div class="status-line"><span role="status">${stale ? ' ' : `Page ${cursors.length + 1}, ${plural(rows.length, 'row')}`}</span>
       <nav class="actions pager" aria-label="Pages">
         <button class="quiet" disabled=${cursors.length === 0} onClick=${() => setAsked({prefix, cursors: cursors.slice(0, -1)})}>Previous</button>
-        <button class="quiet" disabled=${stale || !answer.more} onClick=${() => setAsked({prefix, cursors: [...cursors, answer.next]})}>Next</button></nav></div>
+        <button class="quiet" disabled=${stale || !answer?.more} onClick=${() => setAsked({prefix, cursors: [...cursors, answer.next]})}>Next</button></nav></div>
     <${Failed} error=${error} again=${again} />
     <table class="records"><thead><tr><th class="third">Key</th><th>Value</th><th class="w14 p2">Updated</th><th class="num size p3">Size</th></tr></thead>
       <tbody>${rows.map((r) => html`<tr key=${r.id}>

@@ -33,15 +33,16 @@ function Difference({versions}) {
     <pre class="whole difference" tabindex="0" aria-label="Difference">${lines.map(([sign, line]) => html`<${sign === '+' ? 'ins' : sign === '-' ? 'del' : 'span'}>${sign} ${line}<//>`)}</pre>`;
 }
 
-/** @param {{name: string, base: Json, done: () => void}} props the new version begins as `base`, and keeps its references */
-function Draft({name, base, done}) {
+/** @param {{name: string, base: Json, versions: number[], done: () => void}} props the new version begins as `base`, and keeps its references */
+function Draft({name, base, versions, done}) {
   const [draft, setDraft] = useState(textOf(base));
   const [fits, setFits] = useState(null);
   const {submit, error} = useSubmit(async () => {
     const body = {schema: draft, schemaType: base.schemaType, references: base.references};
     if (fits?.is_compatible) {
       const {id} = await request('POST', `${subjectPath(name)}/versions`, body);
-      say(`Registered with id ${id}.`);
+      const {version} = await request('POST', subjectPath(name), body);
+      say(versions.includes(version) ? `This is version ${version} already, so nothing was registered.` : `Registered with id ${id}.`);
       done();
     } else {
       setFits(await request('POST', `registry/compatibility/subjects/${encodeURIComponent(name)}/versions?verbose=true&warnings=true`, body));
@@ -92,7 +93,7 @@ function Subject({name}) {
       ['Version', html`<select aria-label="Version" disabled=${drafts} value=${String(s.version)} onChange=${typing((v) => { setVersion(v); setCompared(''); })}>${options(versions.answer)}</select>`],
       ['Compare with', others.length === 0 || drafts ? undefined : html`<select aria-label="Compare with" value=${compared} onChange=${typing(setCompared)}><option value="">none</option>${options(others)}</select>`]]} />
     <${Failed} error=${error || (compared && other.error)} />
-    ${drafts ? html`<${Draft} name=${name} base=${s} done=${reload} />`
+    ${drafts ? html`<${Draft} name=${name} base=${s} versions=${versions.answer} done=${reload} />`
       : compared && !other.stale ? html`<${Difference} versions=${[s, other.answer]} />` : html`<pre class="whole" tabindex="0" aria-label="Schema">${visible(textOf(s))}</pre>`}
     ${deleted && html`<${Delete} name=${name} versions=${versions.answer} version=${deleted.version} done=${reload} close=${() => setDeleted(null)} />`}`;
 }

@@ -1,6 +1,6 @@
 // Reading records over HTTP: one of them, or the pieces of a search.
 import {request} from './api.js';
-import {plain} from './value.js';
+import {plain, toRow} from './value.js';
 
 /** @typedef {Record<string, any>} Json */
 
@@ -29,6 +29,32 @@ export async function readOne(topic, partition, offset, decode = 'schema') {
   const {records: [found]} = await read(topic, partition, offset, 1, decode);
   if (found?.offset !== offset) throw new Error('That record no longer exists.');
   return found;
+}
+
+/** @typedef {{partition: number, from: string, to: string}} Gap `to` is the first offset behind it */
+
+/**
+ * The newest records of some gaps, the newest first, and the gaps that remain before them.
+ * @param {string} topic
+ * @param {Gap[]} gaps
+ * @param {number} most about so many records are read
+ * @returns {Promise<{records: Json[], gaps: Gap[]}>}
+ */
+export async function fill(topic, gaps, most) {
+  const [records, left] = [[], []];
+  for (const gap of gaps) {
+    const room = BigInt(Math.max(0, most - records.length));
+    const to = BigInt(gap.to);
+    const from = to - room > BigInt(gap.from) ? to - room : BigInt(gap.from);
+    for (let at = from; at < to;) {
+      const page = await read(topic, gap.partition, String(at), Number(to - at), 'schema');
+      if (BigInt(page.nextOffset) <= at) throw new Error(`Offset ${at} of partition ${gap.partition} cannot be read now.`);
+      records.push(...page.records.filter((r) => BigInt(r.offset) < to).map((r) => toRow(r)));
+      at = BigInt(page.nextOffset);
+    }
+    if (from > BigInt(gap.from)) left.push({...gap, to: String(from)});
+  }
+  return {records: records.sort((a, b) => b.timestampMs - a.timestampMs || b.offset - a.offset), gaps: left};
 }
 
 /**

@@ -67,7 +67,7 @@ function Remove({topic, groups, what, close}) {
     if (what === 'topic') location.hash = '#/topics';
   };
   const preview = usePreview(topicPath(topic.name, '/deletion-preview'));
-  return html`<${Confirm} title=${what === 'records' ? 'Empty the topic' : 'Delete the topic'} name=${topic.name} label=${`Delete the ${what}`} run=${run} close=${close}>
+  return html`<${Confirm} title=${what === 'records' ? 'Empty the topic' : 'Delete the topic'} name=${topic.name} label=${`Delete the ${what}`} run=${run} close=${close} isPending=${!preview.deletes && !preview.error}>
     <${Deletes} of=${preview} />
     <p>They can be restored only while the trash or a backup still has them.</p>
     ${topic.mirror && html`<p>Its link copies it again, unless the link is paused or the source no longer has it.</p>`}
@@ -77,7 +77,8 @@ function Remove({topic, groups, what, close}) {
 function Change({topic, setting, close}) {
   const [typed, look] = useState(setting.value);
   const value = setting.kind === 'ms' ? milliseconds(typed) : typed;
-  const effect = usePreview(value === setting.value ? null : topicPath(topic.name), {[setting.name]: value});
+  const isEmpty = value.trim() === '';
+  const effect = usePreview(value === setting.value || isEmpty ? null : topicPath(topic.name), {[setting.name]: value});
   const save = async (next) => {
     await request('PATCH', topicPath(topic.name), {settings: {[setting.name]: next}});
     say(`${setting.name} is changed.`);
@@ -90,7 +91,7 @@ function Change({topic, setting, close}) {
     <p>${setting.text}</p>
     <label><span>Value${unit}</span>
       ${setting.choices ? html`<select value=${value} onChange=${(e) => look(e.target.value)}>${setting.choices.map((c) => html`<option value=${c}>${c}</option>`)}</select>`
-        : html`<input value=${typed} aria-invalid=${!!effect.error} onInput=${(e) => look(e.target.value)} autofocus spellcheck="false" />`}<small>${effect.error ? ' ' : inWords({...setting, value})}</small></label>
+        : html`<input value=${typed} aria-invalid=${!!effect.error} onInput=${(e) => look(e.target.value)} autofocus spellcheck="false" />`}<small>${isEmpty ? 'Enter a value, or reset the setting to its default.' : effect.error ? ' ' : inWords({...setting, value})}</small></label>
     <${Deletes} of=${effect} />
     ${!setting.isDefault && html`<${ResetDeletes} path=${topicPath(topic.name)} name=${setting.name} />`}
     <${Failed} error=${error} />

@@ -1,8 +1,8 @@
 // The timeline of one key: its records from all partitions, the newest first. New ones arrive at the top.
-import {html, useEffect, useRef, useState, Failed, Text, recordAddress, timelineAddress, topicAddress} from './ui.js';
+import {html, useEffect, useRef, useState, Failed, More, Text, recordAddress, timelineAddress, topicAddress} from './ui.js';
 import {later, request} from './api.js';
-import {bytes, clock, plural} from './format.js';
-import {ValueLine} from './records.js';
+import {bytes, plural} from './format.js';
+import {Time, ValueLine} from './records.js';
 import {decode, toRow} from './value.js';
 
 /**
@@ -131,9 +131,9 @@ export function Timeline({topic: {name, keyHistory}, keyBase64, isErased, erase}
     ${pages.flatMap((page) => page.gaps).map((gap) => html`<p class="note">Partition ${gap.partition} could not be searched from offset ${gap.fromOffset} to ${gap.toOffset} (${gap.cause}).</p>`)}
     <table class="records"><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
       <tbody>${rows.map((r) => html`<tr key=${r.id}>
-        <td class="time"><a href=${recordAddress(name, r.partition, r.offset)}>${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></a></td>
+        <td class="time"><a href=${recordAddress(name, r.partition, r.offset)}><${Time} ms=${r.timestampMs} /><span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></a></td>
         <td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
         <td class="value"><${ValueLine} record=${r} /></td><td class="num size p3">${bytes(r.size)}</td></tr>`)}</tbody></table>
     ${!hasOlder && rows.length === 0 && html`<p class="empty">No record has the key "<span class="one"><${Text} of=${key} /></span>". Case and spaces must match.</p>`}
-    ${hasOlder && pages.length > 0 && html`<p class="more"><button disabled=${isBusy} onClick=${() => reader.current.loadOlder()}>Older</button></p>`}`;
+    ${hasOlder && pages.length > 0 && html`<${More} label="Older" disabled=${isBusy} more=${() => reader.current.loadOlder()} />`}`;
 }

@@ -1,5 +1,5 @@
 // One topic: its figures, its partitions, and the tabs that have files of their own.
-import {html, useRef, useState, useAnswer, useLinked, Awaited, Copy, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, linkAddress, topicAddress} from './ui.js';
+import {html, useRef, useState, useAnswer, useLinked, Awaited, Copy, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, isForbidden, linkAddress, topicAddress} from './ui.js';
 import {kept, recordCount, useGroups, useTopics} from './answers.js';
 import {socketUrl} from './api.js';
 import {Chart} from './chart.js';
@@ -23,10 +23,15 @@ export default function Topic({name, tab = 'records', query, turn}) {
   const groups = useGroups().answer?.groups.filter((g) => g.topics?.includes(name));
   const [like, setLike] = useState(null);
   const [erasing, setErasing] = useState(null);
-  const {isReady, reloads, isErased} = useErasures(name, Boolean(t?.erasable));
+  const erasures = useErasures(name, Boolean(t?.erasable));
+  const hasList = Boolean(t) && ['records', 'rows', 'timeline'].includes(tab);
+  // A list that is loaded asks for nothing more, so this read of nothing finds whether the user may still see it.
+  const {error: unread} = useAnswer(hasList && `v1/topics/${encodeURIComponent(name)}/records?partition=0&offset=latest&max=1`, 5000);
+  const isReady = erasures.isReady && !isForbidden(unread);
   const crumb = html`<p class="crumb"><a href="#/topics">Topics</a></p>`;
   if (!t) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} again=${again}>${error?.status === 404 && html`<${Near} name=${name} />`}<//>`;
-  const list = {key: `${turn} ${reloads}`, topic: t, isErased, erase: t.erasable && !t.mirror && setErasing};
+  const isErased = (r) => erasures.isErased(r) || BigInt(r.offset) < BigInt(t.partitions[r.partition]?.startOffset ?? 0);
+  const list = {key: `${turn} ${erasures.reloads} ${t.topicId}`, topic: t, isErased, erase: t.erasable && !t.mirror && setErasing};
   const isPresence = t.settings?.['presence.enable']?.value === 'true';
   const isWritable = !t.mirror && !isPresence && !t.internal;
   const url = socketUrl(`v1/topics/${encodeURIComponent(name)}`);
@@ -39,7 +44,7 @@ export default function Topic({name, tab = 'records', query, turn}) {
     <${Facts} facts=${[['Records', recordCount(t)], ['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Retention', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
     <p class="command socket"><span class="soft">WebSocket</span><code>${url}</code><${Copy} label="Copy URL" text=${url} /></p>
     <${Tabs} label="About this topic" current=${tab === 'timeline' ? 'records' : tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
-    <${Failed} error=${error} again=${again} />
+    <${Failed} error=${error || (hasList && isForbidden(unread) && unread)} again=${again} />
     ${tab === 'records' && isReady && html`<${Records} ...${list} query=${query} writeLike=${isWritable && setLike} />`}
     ${tab === 'rows' && isReady && html`<${Rows} ...${list} query=${query} />`}
     ${tab === 'timeline' && isReady && html`<${Timeline} ...${list} keyBase64=${query.get('key') ?? ''} />`}

@@ -11,11 +11,14 @@ export {render, useEffect, useRef, useState};
 
 const RETRY_MS = 2000;
 
+/** @type {(error?: {status?: number, name?: string}) => boolean} */
+export const isForbidden = (error) => error?.status === 401 || /AUTHORIZATION_FAILED|^403/.test(error?.name ?? '');
+
 const get = (url) => request('GET', url);
 
 /**
  * The answer to a GET, or to another way to ask, asked for again every `everyMs`. While that fails, the last answer stays beside the
- * error. What there is not is not asked for again.
+ * error, unless the user may not see it any more, or it is gone.
  */
 export function useAnswer(url, everyMs = 0, ask = get) {
   const [state, setState] = useState({});
@@ -31,8 +34,8 @@ export function useAnswer(url, everyMs = 0, ask = get) {
         const answer = await ask(url);
         if (!over) setState({url, answer});
       } catch (error) {
-        if (!over) setState((old) => ({...old, error}));
-        waitMs = error.retriable ? RETRY_MS : error.status === 404 ? 0 : everyMs;
+        if (!over) setState((old) => isForbidden(error) || error.status === 404 ? {error} : {...old, error});
+        waitMs = error.retriable ? RETRY_MS : everyMs;
       }
       if (!over && waitMs) cancel = later(look, waitMs);
     };
@@ -45,8 +48,10 @@ export function useAnswer(url, everyMs = 0, ask = get) {
 
 /** The server's sentence about what went wrong. */
 export function Failed({error, again, children}) {
+  const box = useRef();
+  useEffect(() => { if (error?.isOfAction) box.current.scrollIntoView({block: 'nearest'}); }, [error]);
   if (!error) return null;
-  return html`<div class="failed" role="alert">
+  return html`<div class="failed" role="alert" ref=${box}>
     <p><strong>${error.message}</strong>${error.retriable ? ' Retrying every 2 s.' : ''}</p>
     ${/AUTHORIZATION_FAILED|^403/.test(error.name) && html`<p>You do not have permission for this. An administrator can grant it under Users.</p>`}
     ${children}
@@ -122,24 +127,34 @@ export function useLinked(query, name, read) {
   return [state, setState];
 }
 
-/** Says something in the line at the foot of the page, and to screen readers. */
+/** Shows the result of an action for a while, in the window and to screen readers. */
 export function say(text) {
   const line = document.getElementById('said');
-  if (!line) return;
   line.textContent = text;
   clearTimeout(say.timer);
   say.timer = setTimeout(() => { line.textContent = ''; }, 8000);
 }
 
+/**
+ * Shows the failure of an action until the user dismisses it.
+ * @param {?{message: string}} error null removes the last one
+ */
+export function sayFailed(error) {
+  const shown = error && html`<${Text} of=${error.message} /><button class="quiet" onClick=${() => sayFailed(null)}>Dismiss</button>`;
+  render(shown, document.getElementById('failure'));
+}
+
+/** A modal dialog. A click beside it closes it only while nothing was typed. */
 export function Dialog({title, close, children, wide}) {
   const box = useRef();
+  const hasInput = useRef(false);
   useEffect(() => {
     const opener = document.activeElement;
     box.current.showModal();
     return () => opener?.isConnected && opener.focus();
   }, []);
   return html`<dialog ref=${box} class=${wide ? 'wide' : ''} aria-labelledby="dialog-title" onClose=${close}
-      onMouseDown=${(e) => e.target === box.current && box.current.close()}>
+      onInput=${() => { hasInput.current = true; }} onMouseDown=${(e) => e.target === box.current && !hasInput.current && box.current.close()}>
     <div class="sheet">
       <header><h2 id="dialog-title">${title}</h2><button class="quiet" onClick=${() => box.current.close()} aria-label="Close">✕</button></header>
       ${children}
@@ -159,6 +174,8 @@ export function OnDemand({file, ...props}) {
 export function useSubmit(run) {
   const [error, setError] = useState(null);
   const busy = useRef(false);
+  const isShown = useRef(true);
+  useEffect(() => () => { isShown.current = false; }, []);
   const submit = async (event) => {
     event.preventDefault();
     if (busy.current) return;
@@ -166,21 +183,43 @@ export function useSubmit(run) {
     try {
       await run();
     } catch (problem) {
-      setError(Object.assign(problem, {retriable: false})); // nothing sends a form again
+      if (isShown.current) setError(Object.assign(problem, {retriable: false, isOfAction: true})); // nothing sends a form again
+      else sayFailed(problem);
     }
     busy.current = false;
   };
   return {submit, error, setError};
 }
 
-/** Asks before something that does not come back: what it does, and the name typed. */
-export function Confirm({title, children, name, label, run, close, staysOpen}) {
+/**
+ * A form that confirms a preview. It has a plan only for the present question, and `run` gets the plan that is shown.
+ * @param {string | false} question the inputs of the preview; false asks nothing
+ * @param {() => Promise<any>} ask
+ * @param {(plan: any) => Promise<void>} run
+ * @param {(plan: any) => unknown} [essence] for an action that plans again by itself: what must still hold when it is confirmed
+ */
+export function usePlan(question, ask, run, essence) {
+  const {answer, error: refusal, stale, again} = useAnswer(question, 0, ask);
+  const plan = stale ? undefined : answer;
+  const {submit, error} = useSubmit(async () => {
+    if (!plan) return;
+    if (essence && JSON.stringify(essence(await ask())) !== JSON.stringify(essence(plan))) {
+      again();
+      throw new Error('The preview has changed, so nothing was done. Check it, and confirm again.');
+    }
+    await run(plan);
+  });
+  return {plan, submit, error: error || (question ? refusal : null)};
+}
+
+/** Asks before something that does not come back: what it does, and the name typed. It waits for a preview that `isPending`. */
+export function Confirm({title, children, name, label, run, close, staysOpen, isPending = false}) {
   const [typed, setTyped] = useState('');
   const {submit, error} = useSubmit(async () => { await run(); if (!staysOpen) close(); });
   return html`<${Dialog} title=${title} close=${close}><form class="stack" onSubmit=${submit}>${children}
     <label><span>To confirm, type <${Text} of=${name} /></span><input value=${typed} onInput=${(e) => setTyped(e.target.value)} autofocus autocomplete="off" spellcheck="false" /></label>
     <${Failed} error=${error} />
-    <p class="actions"><button class="main danger" disabled=${typed !== name}>${label}</button></p></form><//>`;
+    <p class="actions"><button class="main danger" disabled=${typed !== name || isPending}>${label}</button></p></form><//>`;
 }
 
 /** The head of a column by which one can sort. `sort` is "name", or "-name" for the largest first. */
@@ -200,6 +239,12 @@ export function Table({rows, id = (row) => row.name, columns, sort, set}) {
   return html`<table><thead><tr>${known.map(([label, cls = '', , by]) => by && sort ? html`<${Sort} key=${label} ...${{label, cls, by, sort, set}} />` : html`<th key=${label} class=${cls}>${label}</th>`)}</tr></thead>
     <tbody>${rows.map((row) => html`<tr key=${id(row)}>${known.map(([label, cls = '', cell]) => html`<td key=${label} class=${cls}>${cell(row)}</td>`)}</tr>`)}</tbody></table>`;
 }
+
+/**
+ * The mark of a place where a list is not complete, with the way to the rest.
+ * @param {{label: string, more: () => void, children: unknown, disabled?: boolean}} props
+ */
+export const More = ({label, more, children, disabled}) => html`<p class="more">${children} <button disabled=${disabled} onClick=${more}>${label}</button></p>`;
 
 export const Warn = ({when = true, children}) => html`<span class=${when ? 'warn' : ''}>${children}</span>`;
 

@@ -1,5 +1,5 @@
 // Writing a record. A part that is taken from a stored record and left as it is keeps its bytes.
-import {html, useState, Dialog, Failed, Text, say, useAnswer, useSubmit} from './ui.js';
+import {html, useRef, useState, Dialog, Failed, Text, say, useAnswer, useSubmit} from './ui.js';
 import {request} from './api.js';
 import {count} from './format.js';
 import {decode, indented, visible} from './value.js';
@@ -93,29 +93,46 @@ function aboutValue(value, shown) {
 
 /** @param {{label: string, part: Part, set: (part: Part) => void, offered: string[]}} props */
 function FormChoice({label, part, set, offered}) {
-  const choose = (/** @type {any} */ {target: {value: as}}) => set({...part, as, text: isUnchanged(part) ? part.forms[as] ?? '' : part.text});
+  const choose = (/** @type {any} */ {target: {value: as}}) => set({...part, as, text: isUnchanged(part) ? part.forms[as] ?? part.text : part.text});
   return html`<label><span>${label}</span><select value=${part.as} onChange=${choose}>${offered.map((as) => html`<option value=${as}>${FORMS[as]}</option>`)}</select></label>`;
 }
 
-/** @param {{name: string, partitions: number, stored: Json, shown: Json, close: () => void}} props */
-function WriteForm({name, partitions, stored, shown, close}) {
+/**
+ * The id of each write of a form. The same content has the same id, so that it is stored once if only the reply was lost.
+ * @returns {(content: string) => string}
+ */
+function useWriteIds() {
+  const last = useRef({});
+  return (content) => {
+    if (last.current.content !== content) last.current = {content, id: toBase64(crypto.getRandomValues(new Uint8Array(18)))};
+    return last.current.id;
+  };
+}
+
+/** @param {{name: string, partitions: number, stored: Json, shown: Json, hasSchema?: boolean, close: () => void}} props */
+function WriteForm({name, partitions, stored, shown, hasSchema, close}) {
   /** @type {Json[]} */
   const all = stored.headers;
   const firstLines = all.filter(isLine).map((header) => `${header.name}: ${header.value}`).join('\n');
-  const [key, setKey] = useState(() => partOf(stored, 'key'));
-  const [value, setValue] = useState(() => partOf(stored, 'value', isEncodable(shown) ? shown.value : undefined));
+  const [key, setKey] = useState(() => partOf(stored, 'key', shown.isKeyDecoded ? shown.key : undefined));
+  const [value, setValue] = useState(() => ({...partOf(stored, 'value', isEncodable(shown) ? shown.value : undefined), ...(hasSchema && {as: 'schema'})}));
   const [lines, setLines] = useState(firstLines);
   const [dropped, setDropped] = useState(all.filter((header) => header.name === 'traceparent'));
   const [partition, setPartition] = useState('');
   const [deletes, setDeletes] = useState(stored.value === null);
+  const idOf = useWriteIds();
   const {submit, error} = useSubmit(async () => {
     const kept = all.filter((header) => !dropped.includes(header));
     const typed = lines.split('\n').filter((/** @type {string} */ line) => line.trim()).map(headerOf);
     const headers = lines === firstLines ? kept : [...typed, ...kept.filter((header) => !isLine(header))];
-    const encodes = !deletes && value.as === 'schema' && !isUnchanged(value);
+    const isEdited = (/** @type {Part} */ part) => part.as === 'schema' && !isUnchanged(part);
+    const encodes = isEdited(key) || (!deletes && isEdited(value));
+    // A write that encodes one part encodes the other too.
+    const given = (/** @type {'key' | 'value'} */ which, /** @type {Part} */ part) => encodes && part.as === 'schema' ? {[which]: part.text} : member(stored, which, part);
     const query = encodes ? `?${isEncodable(shown) ? `schemaId=${shown.schemaId}` : 'encode=schema'}` : '';
-    const {results: [result]} = await request('POST', `v1/topics/${encodeURIComponent(name)}/records${query}`,
-      {...member(stored, 'key', key), ...(deletes ? {value: null} : member(stored, 'value', value)), headers, ...(partition && {partition: Number(partition)})});
+    const record = {...given('key', key), ...(deletes ? {value: null} : given('value', value)), headers, ...(partition && {partition: Number(partition)})};
+    const {results: [result]} = await request('POST', `v1/topics/${encodeURIComponent(name)}/records${query}`, record, {idempotencyKey: idOf(query + JSON.stringify(record))});
+    window.dispatchEvent(new Event('written'));
     say(`Written to partition ${result.partition}, offset ${count(result.baseOffset)}.`);
     close();
   });
@@ -123,7 +140,7 @@ function WriteForm({name, partitions, stored, shown, close}) {
   const toggle = (/** @type {Json} */ header) => setDropped(all.filter((each) => dropped.includes(each) !== (each === header)));
   return html`<${Dialog} title="Write a record to ${name}" close=${close} wide><form class="stack" onSubmit=${submit}>
     <div class="two"><label><span>Key</span><input value=${key.text} onInput=${typing((text) => setKey({...key, text}))} autofocus spellcheck="false" autocomplete="off" /></label>
-      <${FormChoice} label="Key is" part=${key} set=${setKey} offered=${['text', 'base64']} /></div>
+      <${FormChoice} label="Key is" part=${key} set=${setKey} offered=${Object.keys(FORMS).filter((as) => as !== 'schema' || shown.isKeyDecoded)} /></div>
     <div class="two"><label><span>Partition</span><select value=${partition} onChange=${typing(setPartition)}><option value="">by its key</option>${Array.from({length: partitions}, (_, p) => html`<option value=${p}>${p}</option>`)}</select></label>
       <${FormChoice} label="Value is" part=${value} set=${setValue} offered=${Object.keys(FORMS).filter((as) => as !== 'schema' || !shown.schemaId || isEncodable(shown))} /></div>
     <label><span>Value</span><textarea rows="7" value=${value.text} disabled=${deletes} onInput=${typing((text) => setValue({...value, text}))} spellcheck="false"></textarea><small>${deletes ? 'A tombstone: compacted topics and tables delete this key.' : aboutValue(value, shown)}</small></label>
@@ -136,7 +153,12 @@ function WriteForm({name, partitions, stored, shown, close}) {
 /** @param {{name: string, partitions: number, like: Json, close: () => void}} props `like` is a record to begin with, or empty */
 export default function Write({like, ...props}) {
   const {answer, error} = useAnswer(like.id ?? 'new', 0, async () => {
-    if (!like.id) return NEW;
+    if (!like.id) {
+      const subject = `${props.name}-value`;
+      // A user who may not list the schemas chooses the form.
+      const subjects = await request('GET', `registry/subjects?subjectPrefix=${encodeURIComponent(subject)}`).catch(() => []);
+      return {...NEW, hasSchema: subjects.includes(subject)};
+    }
     const [stored, shown] = await Promise.all(['none', 'schema'].map((by) => readOne(props.name, like.partition, like.offset, by)));
     return {stored, shown};
   });

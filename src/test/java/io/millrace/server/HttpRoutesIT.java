@@ -301,6 +301,7 @@ class HttpRoutesIT {
     assertThat(find("belts", "match=belt:7+STOPPED")).hasSize(1);
     assertThat(find("belts", "match=belt:77")).isEmpty();
     assertThat(find("belts", "match=key:ATL")).hasSize(1);
+    assertThat(find("belts", "match=key:%22ATL%22+belt:7")).hasSize(1);
     assertThat(find("belts", "match=atl")).hasSize(2);
     assertThat(cut.getString("value")).isEqualTo(umlauts.substring(0, 512));
     assertThat(cut.getInteger("valueBytes")).isEqualTo(3_001);

@@ -5,7 +5,6 @@ import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -14,15 +13,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The words that a record must have to be found, each in its key, its value or a header, in capital
  * or small letters. A word {@code name:value} also finds a record with this header or this member
- * in its JSON, and {@code key:value} one with this key.
+ * in its JSON, and {@code key:value} one with this key. Such a value may be in quotes, and then
+ * have spaces. A text that is only {@code key:value} needs no quotes.
  */
 final class SearchText {
   /** Each costs time for each record. */
   private static final int MAX_WORDS = 16;
 
+  private static final Pattern WORD = Pattern.compile("([^\\s:\"]+:)\"([^\"]+)\"(?!\\S)|\\S+");
+
+  private final String whole;
   private final List<Word> words;
 
-  private SearchText(List<Word> words) {
+  private SearchText(String whole, List<Word> words) {
+    this.whole = whole;
     this.words = words;
   }
 
@@ -64,13 +68,18 @@ final class SearchText {
    */
   static SearchText of(String text) {
     List<Word> words =
-        Arrays.stream(text.split("\\s+")).filter(word -> !word.isEmpty()).map(Word::of).toList();
+        WORD.matcher(text)
+            .results()
+            .map(
+                each ->
+                    Word.of(each.group(1) == null ? each.group() : each.group(1) + each.group(2)))
+            .toList();
     if (words.size() > MAX_WORDS) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
           "match has " + words.size() + " words; search for " + MAX_WORDS + " at most");
     }
-    return new SearchText(words);
+    return new SearchText(text.strip(), words);
   }
 
   /** Whether it finds all records. */
@@ -85,6 +94,9 @@ final class SearchText {
       return true;
     }
     String keyText = text(key);
+    if (whole.equals("key:" + keyText)) {
+      return true;
+    }
     String valueText = text(value);
     StringBuilder all = new StringBuilder(keyText).append('\n').append(valueText);
     headers.forEach(header -> all.append('\n').append(text(header.value())));
