@@ -1,5 +1,7 @@
 package io.millrace.link;
 
+import io.millrace.model.config.RequestSizes;
+
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -38,17 +40,26 @@ public final class MirrorTopics {
   private final NamePattern excluded;
   private final List<String> listed;
   private final int maxRequestBytes;
+  private final boolean hasBuiltInRetention;
 
   /**
    * @param maxRequestBytes the largest {@code max.message.bytes} that a topic here may have
+   * @param hasBuiltInRetention whether nobody has set the default retention here
    */
-  public MirrorTopics(LinkImage link, int maxRequestBytes) {
+  public MirrorTopics(LinkImage link, int maxRequestBytes, boolean hasBuiltInRetention) {
+    this.hasBuiltInRetention = hasBuiltInRetention;
     this.link = link;
     this.names = NamePattern.of(LinkSettings.anyOf(link.settings().get(LinkSettings.TOPICS)));
     this.excluded =
         NamePattern.of(LinkSettings.anyOf(link.settings().get(LinkSettings.TOPICS_EXCLUDE)));
     this.listed = List.of(names.text().replace("\\.", ".").split("\\|", -1));
     this.maxRequestBytes = maxRequestBytes;
+  }
+
+  /** The choice of a link on a node that was started with these settings. */
+  public static MirrorTopics of(LinkImage link, SettingValues start, ClusterImage image) {
+    SettingValues defaults = new NodeSettings(start, () -> image).topicDefaults();
+    return new MirrorTopics(link, RequestSizes.topicLimitBytes(start), TopicSettings.agesFromAppend(defaults));
   }
 
   /** If the link lists its topics by name, those that none of these matches. */
@@ -173,6 +184,10 @@ public final class MirrorTopics {
           leftOut.add(String.valueOf(e.getMessage()));
         }
       }
+    }
+    // As a given value, it would delete an import of old records at the promotion.
+    if (hasBuiltInRetention && topic.settings().containsKey(Source.Topic.HAS_DEFAULT_RETENTION)) {
+      settings.remove(TopicSettings.RETENTION_MS.name(), TopicSettings.RETENTION_MS.defaultText());
     }
     return new LinkChange.FollowSource(
         topic.name(),

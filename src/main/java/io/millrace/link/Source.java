@@ -75,7 +75,10 @@ public interface Source {
    * @param settings those that are set for it or its brokers, and those that say what it keeps
    */
   record Topic(
-      TopicName name, String id, List<Integer> leaderEpochs, Map<String, String> settings) {}
+      TopicName name, String id, List<Integer> leaderEpochs, Map<String, String> settings) {
+    /** An entry of the settings if nobody has set {@code retention.ms} at the source. */
+    public static final String HAS_DEFAULT_RETENTION = "retention.ms is the default";
+  }
 
   /**
    * The offsets of groups.

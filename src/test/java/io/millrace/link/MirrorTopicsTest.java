@@ -1,5 +1,7 @@
 package io.millrace.link;
 
+import java.util.HashMap;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.InternalTopics;
@@ -48,7 +50,7 @@ class MirrorTopicsTest {
             Map.of());
 
     // when // then
-    assertThat(new MirrorTopics(link, 1).whyLeftOut(name).orElse("copied")).contains(verdict);
+    assertThat(new MirrorTopics(link, 1, true).whyLeftOut(name).orElse("copied")).contains(verdict);
   }
 
   @ParameterizedTest
@@ -111,7 +113,7 @@ class MirrorTopicsTest {
 
     // when
     long sinceMs =
-        new MirrorTopics(link("back", "west.example:9092"), 1).behindSinceMs(image, theirs, 1_000);
+        new MirrorTopics(link("back", "west.example:9092"), 1, true).behindSinceMs(image, theirs, 1_000);
 
     // then
     assertThat(sinceMs).isEqualTo(expectedMs);
@@ -142,7 +144,7 @@ class MirrorTopicsTest {
                 MirrorState.COPYING,
                 link("back", "west.example:9092").settings(),
                 overrideMs.isEmpty() ? Map.of() : Map.of("delete.retention.ms", overrideMs)),
-            1);
+            1, true);
     Source.Topic theirs =
         new Source.Topic(
             old.name(),
@@ -155,6 +157,24 @@ class MirrorTopicsTest {
     assertThat(List.of(old, old.withMirror(mirror)))
         .map(here -> choice.whyNotFollowed(here, change, node, mirror.caughtUpMs() + behindMs))
         .allMatch(reason -> reason.isPresent() == isRefused);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true, 604800000,", "true, false, 604800000, 604800000", "false, true, 604800000, 604800000", "true, true, -1, -1"})
+  void shouldGiveAMirrorNoRetentionThatNobodyHasSet(
+      boolean isDefaultThere, boolean isDefaultHere, String there, String here) {
+    // given
+    Map<String, String> settings = new HashMap<>(Map.of("retention.ms", there));
+    if (isDefaultThere) {
+      settings.put(Source.Topic.HAS_DEFAULT_RETENTION, "true");
+    }
+    Source.Topic theirs = new Source.Topic(new TopicName("orders"), "id", List.of(0), settings);
+
+    // when
+    MirrorTopics choice = new MirrorTopics(link("back", "west.example:9092"), 1, isDefaultHere);
+
+    // then
+    assertThat(choice.follow(theirs, 0, new ArrayList<>()).settings().get("retention.ms")).isEqualTo(here);
   }
 
   private static LinkImage link(String name, String source) {

@@ -141,6 +141,9 @@ final class SourceCatalog {
           && (isSet || KEEPING.contains(setting.name()))) {
         settings.put(setting.name(), setting.value());
       }
+      if (!isSet && setting.name().equals(TopicSettings.RETENTION_MS.name())) {
+        settings.put(Source.Topic.HAS_DEFAULT_RETENTION, "true");
+      }
     }
     return new Source.Topic(
         new TopicName(name),

@@ -75,7 +75,7 @@ final class Comparison {
 
   /** Compares; fails if a side does not tell something, so that silence never counts as equal. */
   Future<LinkComparison> run() {
-    MirrorTopics choice = new MirrorTopics(link, RequestSizes.topicLimitBytes(node.settings()));
+    MirrorTopics choice = MirrorTopics.of(link, node.settings(), node.image());
     TopicComparison topics =
         new TopicComparison(
             node.image(), link, choice, Set.copyOf(request.topics()), notes, findings);

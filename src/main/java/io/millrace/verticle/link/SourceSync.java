@@ -173,7 +173,7 @@ final class SourceSync {
   }
 
   private Future<Void> followTopics(LinkImage link, Round round) {
-    MirrorTopics choice = new MirrorTopics(link, RequestSizes.topicLimitBytes(node.settings()));
+    MirrorTopics choice = MirrorTopics.of(link, node.settings(), node.image());
     Map<String, TopicImage> mirrors = new HashMap<>();
     node.image()
         .mirrorsOf(name)

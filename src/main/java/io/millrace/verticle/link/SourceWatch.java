@@ -72,7 +72,7 @@ final class SourceWatch {
   private Predicate<String> newTopics() {
     ClusterImage image = node.image();
     LinkImage link = image.requireLink(name);
-    MirrorTopics choice = new MirrorTopics(link, RequestSizes.topicLimitBytes(node.settings()));
+    MirrorTopics choice = MirrorTopics.of(link, node.settings(), node.image());
     Set<String> known = new HashSet<>(mirrored);
     image.topic(InternalTopics.SCHEMAS).ifPresent(own -> known.add(own.name().value()));
     if (link.state() == MirrorState.FAILED_OVER) {
