@@ -41,7 +41,10 @@ export async function readOne(topic, partition, offset, decode = 'schema') {
  * @returns {Promise<{records: Json[], gaps: Gap[]}>}
  */
 export async function fill(topic, gaps, most) {
-  const [records, left] = [[], []];
+  /** @type {Json[]} */
+  const records = [];
+  /** @type {Gap[]} */
+  const left = [];
   for (const gap of gaps) {
     const room = BigInt(Math.max(0, most - records.length));
     const to = BigInt(gap.to);
