@@ -1,11 +1,10 @@
 package io.millrace.link;
 
-import io.millrace.model.config.RequestSizes;
-
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.LinkSettings;
+import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TieredTopics;
@@ -59,7 +58,8 @@ public final class MirrorTopics {
   /** The choice of a link on a node that was started with these settings. */
   public static MirrorTopics of(LinkImage link, SettingValues start, ClusterImage image) {
     SettingValues defaults = new NodeSettings(start, () -> image).topicDefaults();
-    return new MirrorTopics(link, RequestSizes.topicLimitBytes(start), TopicSettings.agesFromAppend(defaults));
+    return new MirrorTopics(
+        link, RequestSizes.topicLimitBytes(start), TopicSettings.agesFromAppend(defaults));
   }
 
   /** If the link lists its topics by name, those that none of these matches. */

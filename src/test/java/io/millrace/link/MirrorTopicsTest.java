@@ -1,7 +1,5 @@
 package io.millrace.link;
 
-import java.util.HashMap;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.InternalTopics;
@@ -20,6 +18,7 @@ import io.millrace.model.link.MirrorState;
 import io.millrace.testing.TestImage;
 import io.millrace.testing.TestLinks;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -113,7 +112,8 @@ class MirrorTopicsTest {
 
     // when
     long sinceMs =
-        new MirrorTopics(link("back", "west.example:9092"), 1, true).behindSinceMs(image, theirs, 1_000);
+        new MirrorTopics(link("back", "west.example:9092"), 1, true)
+            .behindSinceMs(image, theirs, 1_000);
 
     // then
     assertThat(sinceMs).isEqualTo(expectedMs);
@@ -144,7 +144,8 @@ class MirrorTopicsTest {
                 MirrorState.COPYING,
                 link("back", "west.example:9092").settings(),
                 overrideMs.isEmpty() ? Map.of() : Map.of("delete.retention.ms", overrideMs)),
-            1, true);
+            1,
+            true);
     Source.Topic theirs =
         new Source.Topic(
             old.name(),
@@ -160,7 +161,12 @@ class MirrorTopicsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, true, 604800000,", "true, false, 604800000, 604800000", "false, true, 604800000, 604800000", "true, true, -1, -1"})
+  @CsvSource({
+    "true, true, 604800000,",
+    "true, false, 604800000, 604800000",
+    "false, true, 604800000, 604800000",
+    "true, true, -1, -1"
+  })
   void shouldGiveAMirrorNoRetentionThatNobodyHasSet(
       boolean isDefaultThere, boolean isDefaultHere, String there, String here) {
     // given
@@ -174,7 +180,8 @@ class MirrorTopicsTest {
     MirrorTopics choice = new MirrorTopics(link("back", "west.example:9092"), 1, isDefaultHere);
 
     // then
-    assertThat(choice.follow(theirs, 0, new ArrayList<>()).settings().get("retention.ms")).isEqualTo(here);
+    assertThat(choice.follow(theirs, 0, new ArrayList<>()).settings().get("retention.ms"))
+        .isEqualTo(here);
   }
 
   private static LinkImage link(String name, String source) {

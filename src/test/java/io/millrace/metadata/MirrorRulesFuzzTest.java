@@ -38,7 +38,8 @@ class MirrorRulesFuzzTest {
     rules.brokers(new NodeId(1));
     Map<String, String> link = Map.of("bootstrap.servers", "east:9092");
     rules.take(rules.controller.changeLink("east", new LinkChange.StoreLink(link, Map.of(), true)));
-    MirrorTopics choice = new MirrorTopics(rules.state().cluster().requireLink("east"), 1 << 20, true);
+    MirrorTopics choice =
+        new MirrorTopics(rules.state().cluster().requireLink("east"), 1 << 20, true);
 
     for (int round = 0; round < 3; round++) {
       FollowSource change = choice.follow(topic(data), 1, new ArrayList<>());

@@ -14,7 +14,6 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.LinkSettings;
-import io.millrace.model.config.RequestSizes;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.ComparisonRequest;
 import io.millrace.model.link.LinkComparison;

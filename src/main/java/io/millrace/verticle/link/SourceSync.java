@@ -8,7 +8,6 @@ import io.millrace.link.TopicComparison;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
-import io.millrace.model.config.RequestSizes;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LagCause;

@@ -4,7 +4,6 @@ import io.millrace.link.MirrorTopics;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.LinkSettings;
-import io.millrace.model.config.RequestSizes;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkImage;
