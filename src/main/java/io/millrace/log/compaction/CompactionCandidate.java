@@ -31,7 +31,12 @@ record CompactionCandidate(
       return Optional.empty();
     }
     long nowMs = log.nowMs();
-    List<ClosedSegment> segments = oldEnough(log.closedSegments(limitOffset), settings, nowMs);
+    long earlyFrom = log.closedEarlyFrom();
+    List<ClosedSegment> closed =
+        log.closedSegments(limitOffset).stream()
+            .filter(each -> each.baseOffset() < earlyFrom)
+            .toList();
+    List<ClosedSegment> segments = oldEnough(closed, settings, nowMs);
     if (segments.isEmpty()) {
       return Optional.empty();
     }

@@ -98,6 +98,35 @@ public final class CompactableLog {
   }
 
   /**
+   * The offset from which segments would still be the active one, had no erasure closed them early.
+   * Compaction leaves them alone, so an erasure does not take the history of other keys with it.
+   */
+  public long closedEarlyFrom() throws IOException {
+    LogConfig config = state.config();
+    if (!config.isErasable()) {
+      return Long.MAX_VALUE;
+    }
+    long laterBytes = 0;
+    for (Segment segment : state.segments().all()) {
+      laterBytes += segment.sizeBytes();
+    }
+    for (Segment segment : state.segments().all()) {
+      if (laterBytes <= config.segmentBytes()
+          && segment.nextOffset() > progress().firstDirtyOffset()
+          && isYoung(segment)) {
+        return segment.baseOffset();
+      }
+      laterBytes -= segment.sizeBytes();
+    }
+    return Long.MAX_VALUE;
+  }
+
+  private boolean isYoung(Segment segment) throws IOException {
+    long firstMs = segment.firstTimestampMs();
+    return firstMs != Segment.NO_TIMESTAMP && nowMs() - firstMs <= state.config().segmentMs();
+  }
+
+  /**
    * The offset, up to a limit, below which all transactions were ended by durable markers. If a
    * power loss took a marker, its transaction might be aborted then, and the records that it had
    * superseded must still be there. While markers are not durable yet, the offset is that of an

@@ -380,4 +380,42 @@ final class ErasureRunTest {
       return log.log().append(batch.build(), 0, AppendOrigin.VERIFIED_CLIENT);
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldCompactOtherKeysNoEarlierThanWithoutTheErasure(boolean growsOld) throws IOException {
+    // given
+    log.log()
+        .configure(
+            TopicSettings.of(
+                Map.of(
+                    "cleanup.policy",
+                    "compact",
+                    "erasure.enable",
+                    "true",
+                    "segment.bytes",
+                    "4096",
+                    "segment.ms",
+                    "60000",
+                    "min.cleanable.dirty.ratio",
+                    "0")));
+    log.append("ann=secret");
+    log.append("bob=1", "bob=2");
+    markKey("ann");
+
+    // when
+    erase();
+    CompactionDriver.compact(log.log(), time.monotonicNanos());
+
+    // then
+    assertThat(records()).containsExactly("1:bob=1", "2:bob=2", "3:marker");
+    if (growsOld) {
+      time.advanceMs(60_001);
+    } else {
+      log.append("filler=" + "x".repeat(4_000));
+    }
+    Batches.flush(log.log());
+    CompactionDriver.compact(log.log(), time.monotonicNanos());
+    assertThat(records()).containsExactly("2:bob=2", "3:marker");
+  }
 }
