@@ -1,5 +1,5 @@
 // Users, what ACLs allow them, and why somebody may do something or not.
-import {html, useState, useAnswer, useSubmit, Awaited, Confirm, Dialog, Failed, Table, Text, Warn, say} from './ui.js';
+import {html, useState, useAnswer, useSubmit, Awaited, Confirm, Dialog, Failed, Table, Text, Warn, say, sayFailed} from './ui.js';
 import {call} from './api.js';
 import {plural} from './format.js';
 
@@ -43,6 +43,17 @@ function Password({user, close}) {
     <${Failed} error=${error} /><p class="actions"><button class="main">${user ? 'Change' : 'Create'}</button></p></form><//>`;
 }
 
+/**
+ * Refuses the ACLs without an effect that the broker accepts for the sake of Kafka's tools.
+ * @param {Record<string, string>} acl
+ */
+async function requireEffect({user, operation, resourceType, resourceName, permission}) {
+  if (resourceType === 'TOPIC' && !/^\s*([\w.-]*|\*)\s*$/.test(resourceName)) throw new Error(`No topic has "${resourceName}" in its name. An ACL takes one name, or its beginning and then *.`);
+  if (permission !== 'DENY' || !user || !resourceName) return;
+  const {rule} = await call('explainAccess', {user, operation, resourceType, resourceName, host: '127.0.0.1'});
+  if (rule === 'SUPER_USER') throw new Error(`${user} is a super user, whom no ACL denies anything.`);
+}
+
 /** Asks whether a user may do something, and allows or forbids it. */
 function Rights({again}) {
   const [acl, setAcl] = useState({user: '', operation: 'READ', resourceType: 'TOPIC', resourceName: ''});
@@ -58,6 +69,7 @@ function Rights({again}) {
   const change = (permission) => run(async () => {
     const isPrefix = /.\*$/.test(named.resourceName);
     const entry = {...named, permission, patternType: isPrefix ? 'PREFIXED' : 'LITERAL', resourceName: isPrefix ? named.resourceName.slice(0, -1) : named.resourceName};
+    await requireEffect(entry);
     await call('changeAcls', {acls: [entry]});
     again();
     return {text: `From now on ${inWords(entry)}.`};
@@ -74,7 +86,7 @@ export default function Users() {
   const [password, setPassword] = useState(null);
   const [remove, setRemove] = useState(null);
   if (!answer) return html`<${Awaited} title="Users" error=${error} /><${Failed} error=${error} again=${again} />`;
-  const withdraw = (acl) => call('changeAcls', {acls: [acl], delete: true}).then(again, (e) => say(e.message));
+  const withdraw = (acl) => call('changeAcls', {acls: [acl], delete: true}).then(again, sayFailed);
   return html`<div class="title"><h1 tabindex="-1">Users</h1><button class="main" onClick=${() => setPassword({})}>Create a user</button></div>
     <${Failed} error=${error} />
     ${answer.users.length === 0 ? html`<p class="empty">There is no user. With <code>security.mode=enforce</code> all clients must authenticate.</p>` : html`<${Table} rows=${answer.users} columns=${[

@@ -165,9 +165,10 @@ final class AclsSection implements Section {
     Set<Acl> present = Set.copyOf(admin.listAcls().await());
     wanted.forEach(
         (acl, entry) -> {
-          acl.straySpace()
-              .ifPresent(doubt -> plan.warn(entry.file() + ":" + entry.line() + ": " + doubt));
-          if (!present.contains(acl)) {
+          if (present.contains(acl)) {
+            acl.straySpace()
+                .ifPresent(doubt -> plan.warn(entry.file() + ":" + entry.line() + ": " + doubt));
+          } else {
             requireEffective(admin, acl, entry);
           }
         });
@@ -235,7 +236,7 @@ final class AclsSection implements Section {
   }
 
   private void requireEffective(Admin admin, Acl acl, YamlValue entry) {
-    Optional<String> unmatched = acl.pattern().whyNothingMatches();
+    Optional<String> unmatched = acl.pattern().whyNothingMatches().or(acl::straySpace);
     if (unmatched.isPresent()) {
       throw entry.invalid(unmatched.get());
     } else if (!acl.hasValidHost()) {

@@ -1,5 +1,7 @@
 package io.millrace.endpoint.access;
 
+import io.millrace.model.access.User;
+
 import static io.millrace.model.access.Operation.ALTER;
 import static io.millrace.model.access.Operation.ALTER_CONFIGS;
 import static io.millrace.model.access.Operation.DESCRIBE;
@@ -119,11 +121,29 @@ public final class AccessAdministration {
         add.acls().forEach(check);
       } else if (change instanceof AccessChange.StoreUser store) {
         requireUsableName(store.user().name());
+      } else if (change instanceof AccessChange.DeleteVerifiers delete) {
+        requireRemainingAdmin(delete);
       }
     } catch (StreamException e) {
       return Future.failedFuture(e);
     }
     return change(change);
+  }
+
+  /** Another super user may delete an admin, since that one can still administer the cluster. */
+  private void requireRemainingAdmin(AccessChange.DeleteVerifiers delete) {
+    List<User> admins = control.image().access().users().stream().filter(User::admin).toList();
+    if (control.refuses()
+        && access.identity().principal().name().equals(delete.name())
+        && admins.size() == 1
+        && admins.get(0).name().equals(delete.name())
+        && admins.get(0).verifiers().stream()
+            .allMatch(each -> delete.mechanisms().contains(each.mechanism()))) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "'%s' is the only administrator, and cannot delete itself; change its password, or delete it as one of super.users"
+              .formatted(delete.name()));
+    }
   }
 
   /**
@@ -151,13 +171,32 @@ public final class AccessAdministration {
    *     UNSUPPORTED_VERSION during an upgrade
    */
   public void requireEffective(Acl acl) {
+    if (control.image().access().acls().contains(acl)) {
+      return;
+    }
     requireMatching(acl);
     // The ACL of require-login holds in every mode: it keeps open nodes from starting.
-    if (control.isOpen()
-        && !acl.equals(Acl.LOGIN_REQUIRED)
-        && !control.image().access().acls().contains(acl)) {
+    if (control.isOpen() && !acl.equals(Acl.LOGIN_REQUIRED)) {
       throw new StreamException(ErrorCode.POLICY_VIOLATION, Acl.REFUSED_WHILE_OPEN);
     }
+    Optional<String> mistake = mistakeIn(acl);
+    if (mistake.isPresent()) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, mistake.get());
+    }
+  }
+
+  /** A denial for one of super.users is no mistake: it holds once the user leaves that list. */
+  private Optional<String> mistakeIn(Acl acl) {
+    Optional<User> user = control.image().access().user(acl.principal().name());
+    if (acl.principal().name().isEmpty()) {
+      return Optional.of("the user is empty; '*' stands for everybody");
+    } else if (acl.permission() == Permission.DENY && user.filter(User::admin).isPresent()) {
+      return Optional.of(AccessDecision.overridesDenial(acl.principal()));
+    }
+    // A stored user can have such a name.
+    Principal checked = user.isPresent() ? Principal.EVERYONE : acl.principal();
+    return new Acl(acl.pattern(), checked, acl.host(), acl.operation(), acl.permission())
+        .straySpace();
   }
 
   private void requireMatching(Acl acl) {

@@ -511,4 +511,54 @@ class ClientAccessTest {
       assertThat(client.isRevoked(AccessImage.EMPTY, time)).as(id).isEqualTo(id.equals("ended"));
     }
   }
+
+  @Test
+  void shouldRefuseNewAclsThatWouldHaveNoEffect() {
+    // given
+    metadata.changeAccess(
+        rules ->
+            rules
+                .withUser(new User("admin", true, List.of()))
+                .withUser(new User("odd ", false, List.of())));
+    AccessAdministration administration = administration("report");
+    Acl reading = TestAccess.mayRead("admin", "t");
+    Acl denial =
+        new Acl(reading.pattern(), reading.principal(), "*", Operation.READ, Permission.DENY);
+
+    // when // then
+    Map.of(
+            TestAccess.mayRead("", "t"),
+            "the user is empty",
+            TestAccess.mayRead("ann ", "t"),
+            "the space in 'ann '",
+            TestAccess.mayRead("ann", "t "),
+            "the space in 't '",
+            denial,
+            "no effect on a super user")
+        .forEach(
+            (acl, cause) ->
+                assertThatThrownBy(() -> administration.requireEffective(acl))
+                    .hasMessageContaining(cause));
+    List.of(reading, TestAccess.mayRead("odd ", "t"), TestAccess.mayRead("Ann Lee", "t"))
+        .forEach(administration::requireEffective);
+  }
+
+  @Test
+  void shouldLetOnlyAnotherSuperUserDeleteTheOnlyAdministrator() {
+    // given
+    metadata.changeAccess(rules -> rules.withUser(new User("admin", true, List.of())));
+    Function<String, Future<Integer>> deletionBy =
+        user ->
+            control("security.mode", "enforce", "super.users", "User:alice")
+                .of(
+                    Identity.of(new Principal(user)),
+                    "10.0.0.1",
+                    Needs.to(Operation.ALTER, ResourceType.CLUSTER))
+                .administration()
+                .changeUsers(new AccessChange.DeleteVerifiers("admin", List.of()));
+
+    // when // then
+    assertThat(deletionBy.apply("admin").cause()).hasMessageContaining("only administrator");
+    assertThat(deletionBy.apply("alice").succeeded()).isTrue();
+  }
 }
