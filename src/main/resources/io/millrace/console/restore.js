@@ -21,11 +21,18 @@ const RANGES = [
 const isWhole = (entry) => entry.reason === 'topic-deleted';
 
 /**
- * The last removal of each topic: deleted topics first, since retention removes records all the time.
- * @param {Entry[]} entries
+ * A sentence of the broker, with this form's fields in place of the command line's options.
+ * @param {string} text
  */
-function offered(entries) {
-  const oldestFirst = entries.filter((entry) => entry.restorable && !entry.topic.startsWith('__')).sort((a, b) => Number(a.removedMs) - Number(b.removedMs));
+const inFormWords = (text) => text.replace(/--as\b/g, '"New name"').replace(/--before\b( TIME)?/g, '"Before"');
+
+/**
+ * The last removal of each topic: deleted topics first, since retention removes records all the time.
+ * @param {{entries: Entry[], restored?: string[]}} trash
+ */
+function offered({entries, restored = []}) {
+  const oldestFirst = entries.filter((entry) => entry.restorable && !entry.topic.startsWith('__') && !(isWhole(entry) && restored.includes(entry.topic)))
+    .sort((a, b) => Number(a.removedMs) - Number(b.removedMs));
   return [...new Map(oldestFirst.map((entry) => [entry.topic, entry])).values()]
     .sort((a, b) => Number(isWhole(b)) - Number(isWhole(a)) || Number(b.removedMs) - Number(a.removedMs))
     .slice(0, MAX_OFFERED);
@@ -34,7 +41,7 @@ function offered(entries) {
 /** @param {{trash: Trash, choose: (entry: Entry) => void}} props */
 function InTrash({trash: {answer, error}, choose}) {
   if (!answer) return html`<${Failed} error=${error} />`;
-  const rows = offered(answer.entries);
+  const rows = offered(answer);
   /** @type {[string, string, (entry: Entry) => unknown][]} */
   const columns = [
     ['In the trash', '', (entry) => html`<button type="button" onClick=${() => choose(entry)}><${Text} of=${entry.topic} /></button>`],
@@ -49,7 +56,7 @@ function Outcome({report, close}) {
   const source = report.source === 'trash' ? 'the trash' : `a backup of ${ago(report.backupMs)} ago, with ${plural(report.groups, 'group')}`;
   return html`<div class="stack"><p role="status"><strong><${Text} of=${report.name} /> is restored from ${source}.</strong></p>
     ${report.partitions.length > 0 && html`<${Table} rows=${report.partitions} id=${(/** @type {Range} */ range) => range.partition} columns=${RANGES} />`}
-    ${report.warnings.map((warning) => html`<p class="note"><${Text} of=${`Note: ${warning}.`} /></p>`)}
+    ${report.warnings.map((warning) => html`<p class="note"><${Text} of=${`Note: ${inFormWords(warning)}.`} /></p>`)}
     <p class="actions links"><a href=${topicAddress(report.name)} onClick=${close}>Open the topic</a></p></div>`;
 }
 
@@ -81,6 +88,8 @@ function RestoreForm({topic = '', trash, close}) {
     try { // over a WebSocket, since the page gives a request only 30 s
       const reply = await call('restoreRecords', {...wanted, beforeMs: String(before ? new Date(before).getTime() : -1)});
       setReport({...reply, name: form.newName || form.topic});
+    } catch (problem) {
+      throw Object.assign(problem, {message: inFormWords(problem.message)});
     } finally {
       setBusy(false);
     }

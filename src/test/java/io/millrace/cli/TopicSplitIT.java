@@ -201,6 +201,26 @@ final class TopicSplitIT {
   }
 
   @Test
+  void shouldKeepTheSplitsOfATopicFromTheTrash() throws Exception {
+    // given
+    writeAroundTwoSplits("trashed");
+    broker.done("topic", "delete", "trashed");
+    Await.until(
+        "the trash has it",
+        () -> broker.web().get("/v1/trash?topic=trashed").getJsonArray("entries").size() == 4);
+
+    // when
+    CommandResult restored = broker.talk("topic", "restore", "trashed");
+
+    // then
+    assertThat(restored.out() + restored.err()).doesNotContain("was split");
+    assertThat(broker.done("topic", "describe", "trashed", "--output", "json"))
+        .contains("\"parent\":0,\"boundary\":" + KEYS, "\"parent\":1,");
+    assertThat(broker.web().get("/v1/trash?topic=trashed").getJsonArray("restored"))
+        .containsExactly("trashed");
+  }
+
+  @Test
   void shouldCountTheChildrenInTheLagOfAStoppedGroup() throws Exception {
     // given
     broker.done("topic", "create", "unread");

@@ -4,6 +4,7 @@ import io.millrace.model.Buffers;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.restore.CopiedLog;
 import io.millrace.model.restore.CopyOrder;
 import io.millrace.model.restore.KeptLog;
@@ -145,10 +146,13 @@ public final class RestoreSteps {
   }
 
   private static JsonObject ofLayout(KeptTopic.Layout layout) {
-    return new JsonObject()
-        .put("partitions", layout.partitions())
-        .put("replicationFactor", layout.replicationFactor())
-        .put("settings", new JsonObject(new HashMap<>(layout.settings())));
+    JsonObject json =
+        new JsonObject()
+            .put("partitions", layout.partitions())
+            .put("replicationFactor", layout.replicationFactor())
+            .put("settings", new JsonObject(new HashMap<>(layout.settings())));
+    layout.splits().ifPresent(splits -> json.put("splits", splits.toText()));
+    return json;
   }
 
   private static KeptTopic.Layout layout(JsonObject json) {
@@ -156,8 +160,8 @@ public final class RestoreSteps {
     return new KeptTopic.Layout(
         json.getInteger("partitions"),
         json.getInteger("replicationFactor"),
-        settings.fieldNames().stream()
-            .collect(Collectors.toMap(name -> name, settings::getString)));
+        settings.fieldNames().stream().collect(Collectors.toMap(name -> name, settings::getString)),
+        Optional.ofNullable(json.getString("splits")).map(TopicSplits::parse));
   }
 
   private static JsonObject ofLog(KeptLog log) {

@@ -5,7 +5,11 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.TrashAdmin;
+import io.millrace.model.Feature;
+import io.millrace.model.Removal;
+import io.millrace.model.TopicName;
 import io.millrace.model.TrashListing;
+import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -32,7 +36,29 @@ final class TrashRoutes implements HttpRoutes {
   }
 
   private void list(RoutingContext context, ClientAccess access) {
-    answer(context, new TrashAdmin(admin, access).list(topic(context)));
+    JsonReply.answer(
+        context, new TrashAdmin(admin, access).list(topic(context)).map(this::withRestored));
+  }
+
+  private JsonObject withRestored(TrashListing listing) {
+    ClusterImage image = admin.clients().image();
+    List<String> restored =
+        listing.entries().stream()
+            .filter(entry -> entry.reason().equals(Removal.Folder.TOPIC_DELETED.label()))
+            .map(TrashListing.Entry::topic)
+            .distinct()
+            .filter(
+                name ->
+                    image
+                        .topic(new TopicName(name))
+                        .filter(topic -> topic.createdVersion() == 0)
+                        .isPresent())
+            .toList();
+    JsonObject json = new JsonObject(listing.toJson());
+    // Before that feature, no topic has the version of its creation.
+    return restored.isEmpty() || !image.supports(Feature.NEW_TOPICS)
+        ? json
+        : json.put("restored", restored);
   }
 
   private void purge(RoutingContext context, ClientAccess access) {

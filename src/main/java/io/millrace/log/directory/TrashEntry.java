@@ -4,8 +4,10 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Removal;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The segments that one removal has put into the {@link Trash}. They may be evicted at any time,
@@ -45,21 +47,32 @@ public record TrashEntry(
    * The topic of removed records.
    *
    * @param settings the topic's own, without defaults
+   * @param splits empty if they are not known
    */
   public record Topic(
       int partitions,
       int replicationFactor,
       boolean replicationGrows,
-      Map<String, String> settings) {
+      Map<String, String> settings,
+      Optional<TopicSplits> splits) {
     /** A topic that was deleted while the node was down. */
     public static final Topic UNKNOWN = new Topic(0, 0, false, Map.of());
+
+    public Topic(
+        int partitions,
+        int replicationFactor,
+        boolean replicationGrows,
+        Map<String, String> settings) {
+      this(partitions, replicationFactor, replicationGrows, settings, Optional.empty());
+    }
 
     public static Topic of(TopicImage topic) {
       return new Topic(
           topic.partitions().size(),
           topic.replicationFactor(),
           topic.replicationGrows(),
-          topic.settings().given());
+          topic.settings().given(),
+          Optional.of(topic.splits()));
     }
   }
 }

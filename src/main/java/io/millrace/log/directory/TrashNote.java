@@ -4,6 +4,7 @@ import io.millrace.log.directory.TrashEntry.Origin;
 import io.millrace.model.Removal;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TopicSplits;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -28,6 +29,7 @@ record TrashNote(Origin origin, long timeMs, long remainingBytes, LogSizes.Peak 
 
   private static final int VERSION = 1;
   private static final String SETTING = "topic.";
+  private static final String SPLITS = "splits";
 
   byte[] encode() {
     Map<String, String> values = new LinkedHashMap<>();
@@ -47,6 +49,12 @@ record TrashNote(Origin origin, long timeMs, long remainingBytes, LogSizes.Peak 
     put.accept("partitions", origin.topic().partitions());
     put.accept("replication.factor", origin.topic().replicationFactor());
     put.accept("replication.grows", origin.topic().replicationGrows());
+    // While a topic exists, the metadata has its splits.
+    origin
+        .topic()
+        .splits()
+        .filter(splits -> splits.isEmpty() || origin.reason() == Removal.Folder.TOPIC_DELETED)
+        .ifPresent(splits -> put.accept(SPLITS, splits.toText()));
     new TreeMap<>(origin.topic().settings())
         .forEach(
             (name, text) ->
@@ -54,6 +62,10 @@ record TrashNote(Origin origin, long timeMs, long remainingBytes, LogSizes.Peak 
     put.accept("remaining.bytes", remainingBytes);
     put.accept("peak.bytes", peak.bytes());
     put.accept("peak.time.ms", peak.timeMs());
+    // A longer note could not be read again, and its records would be lost.
+    if (KeyValueText.format(values).length > KeyValueText.MAX_BYTES) {
+      values.remove(SPLITS);
+    }
     return KeyValueText.format(values);
   }
 
@@ -88,7 +100,10 @@ record TrashNote(Origin origin, long timeMs, long remainingBytes, LogSizes.Peak 
             text.getInt("partitions"),
             text.getInt("replication.factor"),
             Boolean.parseBoolean(text.get("replication.grows")),
-            TopicSettings.of(settings).given()),
+            TopicSettings.of(settings).given(),
+            text.keys().contains(SPLITS)
+                ? Optional.of(TopicSplits.parse(text.getOrEmpty(SPLITS)))
+                : Optional.empty()),
         text.getLong("log.start.offset"),
         text.getLong("end.offset"),
         text.getInt("last.epoch"),

@@ -5,7 +5,9 @@ import io.millrace.model.OffsetResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntToLongFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The splits of a topic, oldest first. A split doubles the partitions: a key stays in its
@@ -35,6 +37,18 @@ public record TopicSplits(List<Split> all) {
   public record Split(int parents, List<Boundary> boundaries, long finishedVersion) {
     public Split {
       boundaries = List.copyOf(boundaries);
+    }
+
+    /** The boundaries in a copy of the topic, whose partitions may end before them. */
+    public List<Boundary> boundariesWithin(IntToLongFunction endOffset) {
+      return boundaries.stream()
+          .map(
+              each ->
+                  new Boundary(
+                      each.partition(),
+                      Math.min(each.offset(), endOffset.applyAsLong(each.partition())),
+                      each.leaderEpoch()))
+          .toList();
     }
 
     public boolean isFinished() {
@@ -140,5 +154,37 @@ public record TopicSplits(List<Split> all) {
     List<Boundary> ancestors = new ArrayList<>(List.of(parent));
     ancestors.addAll(ancestorsOf(parent.partition()));
     return ancestors;
+  }
+
+  /** The finished splits, as {@code offset:epoch,offset:epoch;...}. */
+  public String toText() {
+    return all.stream()
+        .filter(Split::isFinished)
+        .map(
+            split ->
+                split.boundaries().stream()
+                    .map(each -> each.offset() + ":" + each.leaderEpoch())
+                    .collect(Collectors.joining(",")))
+        .collect(Collectors.joining(";"));
+  }
+
+  /**
+   * @throws IllegalArgumentException if the text is not of {@link #toText}
+   */
+  public static TopicSplits parse(String text) {
+    List<Split> splits = new ArrayList<>();
+    for (String split : text.isEmpty() ? new String[0] : text.split(";", -1)) {
+      List<Boundary> boundaries = new ArrayList<>();
+      for (String boundary : split.split(",", -1)) {
+        int colon = boundary.indexOf(':');
+        boundaries.add(
+            new Boundary(
+                boundaries.size(),
+                Long.parseLong(boundary.substring(0, Math.max(0, colon))),
+                Integer.parseInt(boundary.substring(colon + 1))));
+      }
+      splits.add(new Split(boundaries.size(), boundaries, 0));
+    }
+    return new TopicSplits(splits);
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.model.restore;
 
 import io.millrace.model.TopicId;
+import io.millrace.model.image.TopicSplits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +18,17 @@ public record KeptTopic(TopicId id, long removedMs, Optional<Layout> layout, Lis
    *
    * @param replicationFactor -1 for the default
    * @param settings the topic's own
+   * @param splits empty if they are not known
    */
-  public record Layout(int partitions, int replicationFactor, Map<String, String> settings) {
+  public record Layout(
+      int partitions,
+      int replicationFactor,
+      Map<String, String> settings,
+      Optional<TopicSplits> splits) {
+    public Layout(int partitions, int replicationFactor, Map<String, String> settings) {
+      this(partitions, replicationFactor, settings, Optional.empty());
+    }
+
     public Layout {
       settings = Map.copyOf(settings);
     }

@@ -142,7 +142,8 @@ public final class TrashCopies {
     int factor = topic.replicationGrows() ? -1 : topic.replicationFactor();
     return topic.partitions() == 0
         ? Optional.empty()
-        : Optional.of(new KeptTopic.Layout(topic.partitions(), factor, topic.settings()));
+        : Optional.of(
+            new KeptTopic.Layout(topic.partitions(), factor, topic.settings(), topic.splits()));
   }
 
   private KeptLog read(PartitionId id, Path folder, long logStartOffset, PartitionCheckpoint known)

@@ -124,16 +124,12 @@ final class Restore {
     } else if (!calls.image().supports(Feature.SPLITS)) {
       warn("split topics whose keys can be read out of order, at this metadata version", name);
     } else {
-      List<TopicSplits.Boundary> boundaries = new ArrayList<>();
-      for (TopicSplits.Boundary each : split.boundaries()) {
-        long end =
-            uploaded(catalog, old.partitionId(each.partition()))
-                .map(TierPointer::nextOffset)
-                .orElse(0L);
-        boundaries.add(
-            new TopicSplits.Boundary(
-                each.partition(), Math.min(each.offset(), end), each.leaderEpoch()));
-      }
+      List<TopicSplits.Boundary> boundaries =
+          split.boundariesWithin(
+              partition ->
+                  uploaded(catalog, old.partitionId(partition))
+                      .map(TierPointer::nextOffset)
+                      .orElse(0L));
       calls.execute(new ControllerCommand.RestoreSplit(calls.topic(name).id(), boundaries));
     }
   }

@@ -9,6 +9,7 @@ import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.restore.KeptLog;
 import io.millrace.model.restore.KeptTopic;
 import io.millrace.model.restore.KeptTopic.Layout;
@@ -28,6 +29,7 @@ final class TrashPlan {
   private final TopicId source;
   private final long deletedMs;
   private final Optional<Layout> layout;
+  private final Optional<TopicSplits> splits;
   private final boolean isCompacted;
   private final List<PartitionChoice> partitions = new ArrayList<>();
 
@@ -45,6 +47,15 @@ final class TrashPlan {
     this.deletedMs =
         existing.isPresent() ? Long.MAX_VALUE : described.orElse(newestFirst.get(0)).removedMs();
     this.layout = existing.map(TrashPlan::layoutOf).or(() -> described.flatMap(KeptTopic::layout));
+    this.splits =
+        layout
+            .flatMap(Layout::splits)
+            .or(
+                () ->
+                    newestFirst.stream()
+                        .flatMap(each -> each.layout().flatMap(Layout::splits).stream())
+                        .filter(known -> !known.isEmpty())
+                        .findFirst());
     this.isCompacted =
         settings().get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT)
             || newestFirst.stream()
@@ -89,7 +100,8 @@ final class TrashPlan {
     return new Layout(
         topic.partitions().size(),
         topic.replicationGrows() ? DEFAULT_FACTOR : topic.replicationFactor(),
-        topic.settings().given());
+        topic.settings().given(),
+        Optional.of(topic.splits()));
   }
 
   TopicId source() {
@@ -111,6 +123,11 @@ final class TrashPlan {
 
   boolean isTiered() {
     return settings().get(TopicSettings.REMOTE_STORAGE_ENABLE);
+  }
+
+  /** Empty if no node knows whether the topic was split. */
+  Optional<TopicSplits> splits() {
+    return splits;
   }
 
   boolean isLayoutKnown() {

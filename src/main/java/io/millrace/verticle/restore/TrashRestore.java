@@ -17,6 +17,7 @@ import io.millrace.model.control.ControllerCommand.AdoptedLog;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.restore.CopiedLog;
 import io.millrace.model.restore.CopyOrder;
 import io.millrace.model.restore.KeptTopic;
@@ -137,7 +138,7 @@ final class TrashRestore {
         List<Copy> copies = copy(plan, id, copying);
         if (attempt == MAX_ATTEMPTS || copies.stream().allMatch(TrashRestore::isBest)) {
           nodes.await(copying, RestoreSteps.PLACE, id.toString());
-          create(id, layout, copies);
+          create(id, layout, plan.splits().orElse(TopicSplits.NONE), copies);
           return report(plans, copies);
         }
       } finally {
@@ -190,7 +191,7 @@ final class TrashRestore {
   }
 
   /** Creates the topic, and sees that its leaders serve what was copied. */
-  private void create(TopicId id, Layout layout, List<Copy> copies) {
+  private void create(TopicId id, Layout layout, TopicSplits splits, List<Copy> copies) {
     List<AdoptedLog> logs = new ArrayList<>();
     for (Copy copy : copies) {
       int epoch = Math.addExact(copy.log().lastEpoch(), EPOCH_STEP);
@@ -204,6 +205,15 @@ final class TrashRestore {
             layout.replicationFactor(),
             layout.settings(),
             logs));
+    Map<Integer, Long> ends = new HashMap<>();
+    copies.forEach(copy -> ends.put(copy.log().partition(), copy.offer().span().end()));
+    for (TopicSplits.Split split : splits.all()) {
+      if (split.isFinished()) {
+        calls.execute(
+            new ControllerCommand.RestoreSplit(
+                id, split.boundariesWithin(parent -> ends.getOrDefault(parent, 0L))));
+      }
+    }
     List<OffsetResult> served =
         nodes.offsets(logs.stream().map(log -> new PartitionId(id, log.partition())).toList());
     for (int i = 0; i < copies.size(); i++) {

@@ -89,7 +89,7 @@ final class TrashWarnings {
     if (plan.isTiered()) {
       sentences.add("the topic is not tiered, and lacks the records that only the store had");
     }
-    if (topic.partitions().size() > 1) {
+    if (topic.partitions().size() > 1 && plan.splits().isEmpty()) {
       sentences.add(
           "if the topic was split, readers can get a key's newer records before those from before the split");
     }

@@ -2,6 +2,7 @@ package io.millrace.verticle.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bus.report.RestoreSteps;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -9,6 +10,7 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.TopicSplits;
 import io.millrace.model.restore.KeptLog;
 import io.millrace.model.restore.KeptTopic;
 import io.millrace.model.restore.OffsetSpan;
@@ -153,5 +155,30 @@ class TrashPlanTest {
 
     // then
     assertThat(plans.get(0).source()).isEqualTo(isOld ? OLD : NEW);
+  }
+
+  @Test
+  void shouldKnowTheSplitsOfADeletedTopicFromAnyNode() {
+    // given: the later removal is that of a node of release 0.10.0
+    TopicSplits splits = TopicSplits.parse("5:1;9:1,7:2");
+    KeptTopic.Layout known = new KeptTopic.Layout(4, 1, Map.of(), Optional.of(splits));
+    List<KeptLog> logs = List.of(log(3, 0, span(0, 8)));
+    KeptTopic older =
+        new KeptTopic(OLD, 9, Optional.of(new KeptTopic.Layout(4, 1, Map.of())), logs);
+    List<KeptTopic> reported =
+        RestoreSteps.topics(
+            RestoreSteps.ofTopics(List.of(new KeptTopic(OLD, 8, Optional.of(known), logs))));
+
+    // when
+    TrashPlan plan =
+        TrashPlan.of(Map.of(ONE, reported, TWO, List.of(older)), NONE, OptionalLong.empty()).get(0);
+
+    // then
+    assertThat(plan.splits()).contains(splits);
+    assertThat(splits.all().get(1).boundariesWithin(partition -> 8))
+        .containsExactly(new TopicSplits.Boundary(0, 8, 1), new TopicSplits.Boundary(1, 7, 2));
+    assertThat(
+            TrashPlan.of(Map.of(TWO, List.of(older)), NONE, OptionalLong.empty()).get(0).splits())
+        .isEmpty();
   }
 }
