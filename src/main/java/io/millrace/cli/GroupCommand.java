@@ -83,11 +83,7 @@ final class GroupCommand extends CommandGroup {
         }
         return;
       }
-      report =
-          GroupReport.of(
-              details,
-              AdminSession.await(
-                  session.admin().groupOffsets(group, GroupReport.assigned(details))));
+      report = GroupReport.ofWholeTopics(session.admin(), details);
     }
     if (output.isJson()) {
       print(report.json().encode());

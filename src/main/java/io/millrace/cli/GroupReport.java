@@ -5,6 +5,7 @@ import io.millrace.client.GroupDetails;
 import io.millrace.client.GroupDetails.Member;
 import io.millrace.client.GroupOffset;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupType;
 import io.vertx.core.json.JsonArray;
@@ -33,6 +34,26 @@ record GroupReport(GroupDetails details, List<GroupOffset> offsets) {
 
   static GroupReport of(GroupDetails details, Collection<GroupOffset> offsets) {
     return new GroupReport(details, offsets.stream().sorted(BY_PLACE).toList());
+  }
+
+  /** The report with every partition of the topics that the group reads or has offsets in. */
+  static GroupReport ofWholeTopics(Admin admin, GroupDetails details) throws InterruptedException {
+    List<GroupOffset> known =
+        AdminSession.await(admin.groupOffsets(details.group(), assigned(details)));
+    List<TopicName> topics =
+        known.stream().map(each -> each.partition().topic()).distinct().toList();
+    List<TopicPartition> all =
+        AdminSession.await(admin.describeTopics(topics)).stream()
+            .flatMap(
+                topic ->
+                    topic.partitions().stream()
+                        .map(each -> TopicPartition.of(topic.name(), each.partition())))
+            .toList();
+    return of(
+        details,
+        all.size() == known.size()
+            ? known
+            : AdminSession.await(admin.groupOffsets(details.group(), all)));
   }
 
   /** The partitions that are assigned to members, with or without a committed offset. */

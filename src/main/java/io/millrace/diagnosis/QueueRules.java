@@ -73,19 +73,14 @@ final class QueueRules {
       Advice advice = advice(obstacle);
       // Busy workers reach the limit of locks all the time.
       if (advice != null && (obstacle != ShareObstacle.LOCK_LIMIT || isLate)) {
-        group.queue().stream()
-            .filter(each -> each.status().obstacles().containsKey(obstacle))
-            .findFirst()
-            .ifPresent(
-                first ->
-                    problems.add(
-                        problem(
-                            group,
-                            advice,
-                            "In %s: %s."
-                                .formatted(
-                                    first.partition(), first.status().obstacles().get(obstacle)),
-                            List.of(first))));
+        List<QueuePartition> affected =
+            group.queue().stream()
+                .filter(each -> each.status().obstacles().containsKey(obstacle))
+                .toList();
+        if (!affected.isEmpty()) {
+          problems.add(
+              problem(group, advice, cause(obstacle, affected, counts), affected.subList(0, 1)));
+        }
       }
     }
     if (group.members().isEmpty() && counts.locked() == 0 && counts.waiting() > 0) {
@@ -119,6 +114,20 @@ final class QueueRules {
               group.queue()));
     }
     return problems;
+  }
+
+  /** The sentence of the first affected partition, and what that leaves out. */
+  private static String cause(
+      ShareObstacle obstacle, List<QueuePartition> affected, ShareCounts counts) {
+    QueuePartition first = affected.get(0);
+    String cause =
+        "In %s: %s.".formatted(first.partition(), first.status().obstacles().get(obstacle));
+    if (obstacle == ShareObstacle.DEAD_LETTERS && counts.dead() > first.status().counts().dead()) {
+      return "It has %s in all. %s".formatted(count(counts.dead(), "dead letter"), cause);
+    }
+    return affected.size() == 1
+        ? cause
+        : "%s This affects %s.".formatted(cause, count(affected.size(), "partition"));
   }
 
   /** The advice on an obstacle; null if it is no problem. */

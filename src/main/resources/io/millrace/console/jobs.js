@@ -1,5 +1,5 @@
 // The unfinished records or the dead letters of a queue: looking at them, purging them, and delivering them again.
-import {html, useAnswer, useState, useSubmit, Confirm, Dialog, Failed, Table, Text, Warn, recordAddress, say} from './ui.js';
+import {html, useAnswer, useState, useSubmit, Confirm, Dialog, Failed, Table, Text, Warn, recordAddress, say, topicAddress} from './ui.js';
 import {request} from './api.js';
 import {UNKNOWN, clock, count, plural} from './format.js';
 import {read} from './search.js';
@@ -14,6 +14,42 @@ const SHOWN = 50;
 const queuePath = (name, action) => `v1/queues/${encodeURIComponent(name)}/${action}`;
 /** @type {(job: Json) => string} */
 const nameOf = (job) => `offset ${job.offset} of ${job.topic} ${job.partition}`;
+
+/**
+ * One page of a queue's records, from a record on, with their total and the first record of the next page.
+ * @param {string} name
+ * @param {boolean} dead
+ * @param {Json} [start]
+ */
+async function readPage(name, dead, start) {
+  /** @type {{partitions: Json[]}} */
+  const {partitions} = await request('GET', `v1/groups/${encodeURIComponent(name)}`);
+  const size = (/** @type {Json} */ p) => Number(dead ? p.dead : p.lag);
+  const first = partitions.findIndex((p) => p.topic === start?.topic && p.partition === start?.partition);
+  const failed = partitions.filter((p) => p.error);
+  /** @type {Json[]} */
+  const records = [];
+  for (const p of partitions.slice(Math.max(0, first)).filter((each) => size(each) > 0)) {
+    if (records.length > SHOWN) break;
+    const fromOffset = p === partitions[first] ? start?.offset : '0';
+    const found = await request('POST', queuePath(name, 'peek'), {topic: p.topic, partition: p.partition, fromOffset, maxRecords: SHOWN + 1 - records.length, dead});
+    records.push(...found.records);
+    failed.push(...found.failed);
+  }
+  return {records: records.slice(0, SHOWN), next: records[SHOWN], failed, total: partitions.reduce((sum, p) => sum + size(p), 0)};
+}
+
+/**
+ * Where the reasons are that the queue has only in memory, and loses at a restart.
+ * @param {{name: string}} props
+ */
+function LostReasons({name}) {
+  const {answer, error} = useAnswer(`v1/queues/${encodeURIComponent(name)}`);
+  const topic = answer?.settings['errors.deadletterqueue.topic.name'];
+  return (answer || error) && html`<p class="note">The queue keeps reasons only until its leader changes or restarts. ${topic
+    ? html`They stay in the header <code>__dlq.errors.message</code> of <a href=${topicAddress(topic, '/records')}><${Text} of=${topic} /></a>.`
+    : 'A dead-letter topic stores them.'}</p>`;
+}
 
 /** @param {{job: Json}} props */
 function Value({job}) {
@@ -53,28 +89,30 @@ function Ask({name, dead, action, job, close}) {
 
 /** @param {{name: string, dead: boolean, changed: () => void}} props */
 export default function Jobs({name, dead, changed}) {
-  const path = queuePath(name, 'peek');
-  const {answer, error, again} = useAnswer(path, 5000, () => request('POST', path, {maxRecords: SHOWN, dead}));
+  const [starts, setStarts] = useState(/** @type {Json[]} */ ([]));
+  const start = starts.at(-1);
+  const {answer, error, again, stale} = useAnswer(`${queuePath(name, 'peek')} ${start ? nameOf(start) : ''}`, 5000, () => readPage(name, dead, start));
   const [order, setOrder] = useState(/** @type {?Order} */ (null));
   if (!answer) return html`<${Failed} error=${error} again=${again} />`;
-  /** @type {{records: Json[], failed: Json[]}} */
-  const {records, failed} = answer;
+  /** @type {{records: Json[], next?: Json, failed: Json[], total: number}} */
+  const {records, next, failed, total} = answer;
   /** @type {(verb: string, action: Order['action'], job: Json) => unknown} */
   const button = (verb, action, job) => html`<button class="quiet tight" aria-label="${verb} ${nameOf(job)}" onClick=${() => setOrder({action, job})}>${verb}…</button>`;
   /** @type {[string, string, (job: Json) => unknown][]} */
   const columns = [
-    ['Record', '', (job) => html`<a href=${recordAddress(job.topic, job.partition, job.offset)}><${Text} of=${job.topic} /> <b>${job.partition}</b> at ${count(job.offset)}</a>`],
-    ['Key and value', 'p2', (job) => html`<${Value} job=${job} />`],
-    ['Reason', 'p2 wraps', (job) => job.reason ? html`<${Text} of=${job.reason} />` : UNKNOWN],
-    ['State', 'p2', (job) => job.dueMs ? `${job.state} until ${clock(job.dueMs, true, false)}` : job.state],
+    ['Record', 'wraps', (job) => html`<a href=${recordAddress(job.topic, job.partition, job.offset)}><${Text} of=${job.topic} /> <b>${job.partition}</b> at ${count(job.offset)}</a>
+      <div><${Value} job=${job} /></div>${job.reason && html`<div class="soft">Reason: <${Text} of=${job.reason} /></div>`}`],
+    ['State', 'p2 w14 wraps', (job) => job.dueMs ? `${job.state} until ${clock(job.dueMs, true, false)}` : job.state],
     ['Deliveries', 'num p3', (job) => count(job.deliveryCount)],
-    [' ', 'num w14', (job) => html`${dead && button('Redeliver', 'redeliver', job)} ${!['locked', 'moving'].includes(job.state) && button('Purge', 'purge', job)}`],
+    [' ', 'num w8 wraps', (job) => html`${dead && button('Redeliver', 'redeliver', job)} ${!['locked', 'moving'].includes(job.state) && button('Purge', 'purge', job)}`],
   ];
   return html`<${Failed} error=${error} again=${again} />
     ${failed.map((p) => html`<p class="note"><${Warn}><${Text} of=${`${p.topic} ${p.partition}: ${p.error}`} /><//></p>`)}
-    ${records.length + failed.length === 0 && html`<p class="empty">${dead ? 'No dead letters to redeliver.' : 'No unfinished records.'}</p>`}
-    ${records.length > 0 && html`<${Table} rows=${records} id=${nameOf} columns=${columns} />
-      ${records.length === SHOWN && html`<p class="note">These are the first ${SHOWN}.</p>`}
-      <p class="actions">${dead && html`<button onClick=${() => setOrder({action: 'redeliver'})}>Redeliver all…</button>`}<button onClick=${() => setOrder({action: 'purge'})}>Purge all…</button></p>`}
+    ${records.length + failed.length === 0 && html`<p class="empty">${start ? 'No further records.' : dead ? 'No dead letters to redeliver.' : 'No unfinished records.'}</p>`}
+    ${records.length > 0 && html`<${Table} rows=${records} id=${nameOf} columns=${columns} />`}
+    ${(start || next) && html`<p class="actions"><span class="soft">Page ${starts.length + 1}, with ${count(records.length)} of ${failed.length > 0 && 'at least '}${plural(total, dead ? 'dead letter' : 'record')}.</span>
+      <button disabled=${!start || stale} onClick=${() => setStarts(starts.slice(0, -1))}>Previous</button><button disabled=${!next || stale} onClick=${() => setStarts([...starts, next])}>Next</button></p>`}
+    ${dead && records.some((job) => !job.reason) && html`<${LostReasons} name=${name} />`}
+    ${records.length > 0 && html`<p class="actions">${dead && html`<button onClick=${() => setOrder({action: 'redeliver'})}>Redeliver all…</button>`}<button onClick=${() => setOrder({action: 'purge'})}>Purge all…</button></p>`}
     ${order && html`<${Ask} name=${name} dead=${dead} ...${order} close=${() => { setOrder(null); again(); changed(); }} />`}`;
 }

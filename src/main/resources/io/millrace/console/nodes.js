@@ -1,5 +1,5 @@
 // The nodes: who is away, full, or being drained.
-import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, Table, Text, Warn, say} from './ui.js';
+import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, Table, Text, Warn, say, sayFailed} from './ui.js';
 import {request} from './api.js';
 import {Events} from './events.js';
 import Memory from './memory.js';
@@ -57,13 +57,22 @@ function Drain({node, hasPlans, close}) {
 
 const stateOf = (node) => node.fenced ? 'down' : node.draining ? (node.replicas > 0 ? 'draining' : 'drained') : node.outOfSync > 0 ? 'catching up' : 'ready';
 
+/**
+ * The states of the table's rows in one sentence.
+ * @param {Record<string, any>[]} nodes
+ */
+function summary(nodes) {
+  const states = nodes.map(stateOf);
+  const others = [...new Set(states)].filter((state) => state !== 'ready').map((state) => `${states.filter((each) => each === state).length} of ${nodes.length} ${state}`);
+  return others.length ? `${others.join(', ')}.` : nodes.length === 1 ? 'It is ready.' : `All ${nodes.length} are ready.`;
+}
+
 export default function Nodes() {
   const {answer, error, again} = useAnswer('v1/cluster', 5000);
   const [drain, setDrain] = useState(null);
   const [forget, setForget] = useState(null);
   const nodes = answer?.brokers || [];
   if (!answer && !error) return html`<${Awaited} title="Nodes" />`;
-  const away = nodes.filter((b) => b.fenced);
   const isOld = answer?.leaseLapsedMs > 0;
   const hasPlans = Boolean(answer?.features?.includes('plans'));
   const stay = async (b) => {
@@ -71,7 +80,7 @@ export default function Nodes() {
       await request('DELETE', drainPath(b.nodeId));
       say(`The drain of node ${b.nodeId} is cancelled.`);
     } catch (problem) {
-      say(problem.message);
+      sayFailed(problem);
     }
     again();
   };
@@ -85,14 +94,14 @@ export default function Nodes() {
     ['Written/s', 'num p4', (b) => short(b.recordsInPerSecond)],
     ['Read/s', 'num p4', (b) => short(b.recordsOutPerSecond)],
     ['CPU', 'num p2', (b) => percent(b.cpu)],
-    ['Disk', 'w12', (b) => b.diskBytes === undefined ? UNKNOWN : html`<${Disk} node=${b} />`],
+    ['Disk', 'w12 use', (b) => b.diskBytes === undefined ? UNKNOWN : html`<${Disk} node=${b} />`],
     ['Uptime', 'num p4', (b) => ago(b.startedMs)],
-    ['', 'num w8 p2', (b) => nodes.length === 1 ? UNKNOWN : b.fenced && (!b.draining || b.replicas === 0) ? html`<button class="quiet" onClick=${() => setForget(b)}>Forget…<span class="hidden"> node ${b.nodeId}</span></button>`
+    ['', 'num w8', (b) => nodes.length === 1 ? UNKNOWN : b.fenced && (!b.draining || b.replicas === 0) ? html`<button class="quiet" onClick=${() => setForget(b)}>Forget…<span class="hidden"> node ${b.nodeId}</span></button>`
       : b.draining ? html`<button class="quiet" onClick=${() => stay(b)}>Keep<span class="hidden"> node ${b.nodeId}</span></button>`
       : html`<button class="quiet" onClick=${() => setDrain(b)}>Drain…<span class="hidden"> node ${b.nodeId}</span></button>`],
   ];
   return html`
-    <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${isOld ? 'Last known state.' : away.length ? `${away.length} of ${nodes.length} down.` : nodes.length === 1 ? 'It is ready.' : `All ${nodes.length} are ready.`} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} Cluster ${answer.clusterId}.</p>`}</div>
+    <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${isOld ? 'Last known state.' : summary(nodes)} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} Cluster ${answer.clusterId}.</p>`}</div>
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer?.missing} away=${nodes} />
     ${answer && html`<${Table} rows=${nodes} id=${(b) => b.nodeId} columns=${columns} />`}
     ${nodes.some((b) => b.memory) && html`<${Memory} nodes=${nodes} />`}

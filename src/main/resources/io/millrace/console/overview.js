@@ -5,12 +5,18 @@ import {Chart} from './chart.js';
 import {CreateTopic} from './create.js';
 import {ago, bytes, plural, short} from './format.js';
 
-function FirstSteps() {
+/**
+ * The address of the Kafka listener of this node, if it has one and the user may see it.
+ * @param {Record<string, any>} [cluster]
+ */
+const kafkaAddress = (cluster) => cluster?.brokers.find((b) => b.nodeId === cluster.nodeId)?.endpoints?.kafka?.replace(/^(0\.0\.0\.0|\[::\])?(?=:\d+$)/, location.hostname);
+
+function FirstSteps({kafka}) {
   const [create, setCreate] = useState(false);
   const steps = [
     ['On the command line', 'millrace topic create flights\necho \'{"flight":"MR441"}\' | millrace produce flights'],
     ['With curl', `curl ${new URL('v1/topics/flights/records', document.baseURI)} \\\n  -H 'Content-Type: application/json' -d '{"valueJson":{"flight":"MR441"}}'`],
-    ['With a Kafka client', `bootstrap.servers=${location.hostname}:9092`],
+    ...(kafka ? [['With a Kafka client', `bootstrap.servers=${kafka}`]] : []),
   ];
   return html`<section class="first"><p>Topics appear here as soon as a producer writes to them. <button onClick=${() => setCreate(true)}>Create a topic</button></p>
     ${steps.map(([title, text]) => html`<div key=${title}><h2>${title}</h2><pre tabindex="0">${text}</pre><${Copy} text=${text} /></div>`)}
@@ -34,7 +40,7 @@ export default function Overview() {
       <p class="soft">${c && html`${plural(c.brokers.length, 'node')} · <a href="#/topics">${plural(topics.answer?.count ?? c.topicCount, 'topic')}</a> · ${plural(topics.answer?.partitionCount ?? c.partitionCount, 'partition')}${Number.isFinite(started) && ` · up for ${ago(started)}`}`}</p></div>
     <${Failed} error=${health.error} /><${Missing} nodes=${topics.answer?.missing} away=${c?.brokers} />
     ${health.answer?.problems.length > 0 && html`<section aria-label="Needs attention"><${Problems} problems=${health.answer.problems.toSorted((a, b) => b.rejectsClients - a.rejectsClients)} /></section>`}
-    ${topics.answer?.count === 0 ? html`<${FirstSteps} />` : html`
+    ${topics.answer?.count === 0 ? html`<${FirstSteps} kafka=${kafkaAddress(c)} />` : html`
       <div class="pair"><${Chart} title="Records per second" of="records" format=${short} denied=${denied} /><${Chart} title="Bytes per second" of="bytes" format=${bytes} denied=${denied} /></div>
       <div class="pair">
         <section><h2><a href="#/topics">Busiest topics</a></h2><${Failed} error=${topics.error} /><${Table} rows=${topics.answer?.topics || []} columns=${[['Topic', '', (t) => html`<${TopicLink} name=${t.name} />`], ['Records/s', 'num', (t) => short(t.recordsInPerSecond)], ['Bytes/s', 'num', (t) => bytes(t.bytesInPerSecond)]]} /></section>

@@ -1,24 +1,26 @@
 // The preview of what a change deletes, as the server counts it.
 import {html, useAnswer} from './ui.js';
 import {request} from './api.js';
-import {bytes, plural} from './format.js';
+import {bytes, count, plural} from './format.js';
 
 /**
- * @typedef {{topic: string, records: string, localBytes: string, storedBytes: string, compacts: boolean, uncountedPartitions: number}} Loss
+ * @typedef {{topic: string, records: string, localBytes: string, storedBytes: string, compacts: boolean, uncountedPartitions: number, laterRecords?: string}} Loss
  * @typedef {{deletes?: Loss[], warnings?: string[], error?: {message: string}}} Preview
  */
 
 const MAX_NAMED = 5;
 
 /** @param {Loss} loss */
-function amounts({topic, records, localBytes, storedBytes, compacts, uncountedPartitions}) {
+function amounts({topic, records, localBytes, storedBytes, compacts, uncountedPartitions, laterRecords}) {
   const parts = [
     records !== '0' && `about ${plural(Number(records), 'record')}, ${bytes(localBytes)} on the nodes`,
     storedBytes !== '0' && `${bytes(storedBytes)} in the object store`,
     compacts && 'older records of each key by compaction',
     uncountedPartitions > 0 && `an unknown amount in ${plural(uncountedPartitions, 'partition')} that did not respond`,
   ];
-  return `Deletes from ${topic || 'a topic that you may not see'}: ${parts.filter(Boolean).join(', ')}.`;
+  const now = Number(records) - Number(laterRecords);
+  const when = laterRecords ? ` Of these records, ${now ? count(now) : 'none'} ${now === 1 ? 'goes' : 'go'} now, and ${count(laterRecords)} later: retention deletes only whole segments.` : '';
+  return `Deletes from ${topic || 'a topic that you may not see'}: ${parts.filter(Boolean).join(', ')}.${when}`;
 }
 
 /** @param {Loss[]} deletes */

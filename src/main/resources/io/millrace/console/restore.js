@@ -88,7 +88,7 @@ function RestoreForm({topic = '', trash, close}) {
     try { // over a WebSocket, since the page gives a request only 30 s
       const reply = await call('restoreRecords', {...wanted, beforeMs: String(before ? new Date(before).getTime() : -1)});
       setReport({...reply, name: form.newName || form.topic});
-    } catch (problem) {
+    } catch (/** @type {any} */ problem) {
       throw Object.assign(problem, {message: inFormWords(problem.message)});
     } finally {
       setBusy(false);

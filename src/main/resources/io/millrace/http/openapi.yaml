@@ -1154,6 +1154,7 @@ paths:
                 topic: {type: string}
                 partition: {type: integer}
                 offset: {$ref: '#/components/schemas/GivenLong'}
+                fromOffset: {$ref: '#/components/schemas/GivenLong', description: 'The first offset to list, for paging. It needs topic and partition.'}
                 maxRecords: {type: integer, minimum: 1, maximum: 1000, default: 10}
                 dead: {type: boolean, description: List the dead letters that can be delivered again instead.}
             example: {topic: orders, maxRecords: 10}
@@ -2333,6 +2334,9 @@ components:
         behindTransaction:
           $ref: '#/components/schemas/Long'
           description: The records blocked by an open transaction, which are not in the lag.
+        withoutPosition:
+          $ref: '#/components/schemas/Long'
+          description: The records in partitions without a committed offset, which are not in the lag. Left out if there are none.
         waiting: {$ref: '#/components/schemas/LongOrNull'}
         withheld: {$ref: '#/components/schemas/LongOrNull'}
         locked: {$ref: '#/components/schemas/LongOrNull'}
@@ -2829,6 +2833,7 @@ components:
         storedBytes: {$ref: '#/components/schemas/Long'}
         compacts: {type: boolean}
         uncountedPartitions: {type: integer}
+        laterRecords: {$ref: '#/components/schemas/Long', description: 'Those of the records that stay until retention deletes the rest of their segments. Left out if there are none, or a leader did not respond.'}
     TopicRecords:
       type: object
       required: [topic, records]
@@ -2885,6 +2890,7 @@ components:
           type: array
           items: {$ref: '#/components/schemas/SetAsideFolder'}
           description: Folders outside the trash, which no purge deletes.
+        restored: {type: array, items: {type: string}, description: The deleted topics under whose names a restored topic exists. Left out if there are none.}
         missingNodes: {type: array, items: {type: integer}}
     TrashEntry:
       type: object

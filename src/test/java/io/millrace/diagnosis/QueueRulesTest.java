@@ -82,4 +82,42 @@ class QueueRulesTest {
         .extracting(Problem::text)
         .containsExactly("Queue q has no workers for 5 waiting records.");
   }
+
+  @Test
+  void shouldCountTheDeadLettersOfAllPartitions() {
+    // given
+    ShareStatus status =
+        new ShareStatus(
+            ErrorCode.NONE,
+            "",
+            0,
+            2,
+            7,
+            2,
+            -1,
+            new ShareCounts(0, 0, 0, 0, 0, 30),
+            Map.of(ShareObstacle.DEAD_LETTERS, "30 dead letters"),
+            List.of(),
+            0);
+    List<QueuePartition> both =
+        List.of(
+            new QueuePartition(TopicPartition.of("jobs", 0), status, 0),
+            new QueuePartition(TopicPartition.of("jobs", 1), status, 0));
+    GroupStatus queue =
+        new GroupStatus(
+            "q",
+            GroupState.EMPTY,
+            "",
+            List.of(),
+            Set.of("jobs"),
+            List.of(),
+            Optional.empty(),
+            both);
+
+    // when
+    List<Problem> problems = new GroupRules(DELAY_MS).examine(queue, 0);
+
+    // then
+    assertThat(problems.get(0).cause()).startsWith("It has 60 dead letters in all.");
+  }
 }

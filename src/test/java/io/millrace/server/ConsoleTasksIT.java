@@ -168,6 +168,23 @@ class ConsoleTasksIT {
   }
 
   @Test
+  void shouldPageThroughTheRecordsOfAQueue() throws Exception {
+    // given
+    create("post", 1);
+    write("post", 60, i -> JsonObject.of("value", "letter-" + i));
+    StartedQueue.in(broker, "carriers", "post");
+    console.visit("#/groups/carriers/records");
+    page.awaitText("Page 1, with 50 of 60 records.");
+
+    // when
+    console.click("Next");
+
+    // then
+    page.awaitText("Page 2, with 10 of 60 records.");
+    page.awaitText("letter-59");
+  }
+
+  @Test
   @LongRun
   void shouldWriteAnUnchangedRecordWithTheSameBytes() throws Exception {
     // given

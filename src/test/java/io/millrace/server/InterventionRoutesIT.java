@@ -71,6 +71,43 @@ class InterventionRoutesIT {
   }
 
   @Test
+  void shouldListThePartitionsInWhichAGroupHasNoPosition() throws Exception {
+    // given
+    broker.post("/v1/topics/half", "{\"partitions\":2}");
+    broker.post(
+        "/v1/topics/half/records", "[{\"partition\":0},{\"partition\":1},{\"partition\":1}]");
+    try (KafkaConsumer<String, String> consumer = consumer("half")) {
+      consumer.commitSync(Map.of(new TopicPartition("half", 0), new OffsetAndMetadata(0)));
+    }
+
+    // when
+    JsonObject group = broker.get("/v1/groups/half");
+
+    // then
+    assertThat(group.getJsonArray("partitions"))
+        .extracting(each -> ((JsonObject) each).getString("lag"))
+        .containsExactly("1", null);
+    assertThat(group.getString("withoutPosition")).isEqualTo("2");
+  }
+
+  @Test
+  void shouldSayWhichRecordsAShorterRetentionDeletesOnlyLater() throws Exception {
+    // given
+    broker.post("/v1/topics/aged", "{\"partitions\":1}");
+    long oldMs = System.currentTimeMillis() - 7_200_000;
+    broker.post(
+        "/v1/topics/aged/records", "[{\"value\":\"old\",\"timestampMs\":\"" + oldMs + "\"}]");
+    broker.post("/v1/topics/aged/records", "[{\"value\":\"new\"}]");
+
+    // when
+    String change = "{\"settings\":{\"retention.ms\":\"3600000\"},\"validateOnly\":true}";
+    String preview = broker.send("PATCH", "/v1/topics/aged", change).body();
+
+    // then
+    assertThat(preview).contains("\"records\":\"1\"", "\"laterRecords\":\"1\"");
+  }
+
+  @Test
   void shouldSkipOneRecordOnceAndLeaveTheRest() throws Exception {
     // given
     prepare("orders");

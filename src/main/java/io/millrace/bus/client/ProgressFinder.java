@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the progress of groups in their partitions, for endpoints and for the diagnosis.
@@ -87,8 +88,39 @@ public final class ProgressFinder {
       List<CommittedOffset> offsets,
       Predicate<TopicName> visible,
       long deadlineNanos) {
+    return find(group, offsets, List.of(), visible, deadlineNanos);
+  }
+
+  /** The same with the other partitions of those topics, in which the group has no position. */
+  public Future<List<PartitionProgress>> findInWholeTopics(
+      Described group,
+      List<CommittedOffset> offsets,
+      Predicate<TopicName> visible,
+      long deadlineNanos) {
+    List<TopicPartition> all =
+        Stream.concat(
+                offsets.stream().map(CommittedOffset::partition),
+                group.members().stream().flatMap(member -> assigned(member, visible).stream()))
+            .map(TopicPartition::topic)
+            .distinct()
+            .flatMap(name -> metadata.image().topic(name).stream())
+            .flatMap(
+                topic ->
+                    topic.partitions().stream()
+                        .map(each -> new TopicPartition(topic.name(), each.partition())))
+            .toList();
+    return find(group, offsets, all, visible, deadlineNanos);
+  }
+
+  private Future<List<PartitionProgress>> find(
+      Described group,
+      List<CommittedOffset> offsets,
+      List<TopicPartition> others,
+      Predicate<TopicName> visible,
+      long deadlineNanos) {
     Map<TopicPartition, String> owners = new HashMap<>();
     Map<TopicPartition, Long> committed = new TreeMap<>(BY_NAME);
+    others.forEach(each -> committed.put(each, -1L));
     for (DescribedMember member : group.members()) {
       for (TopicPartition each : assigned(member, visible)) {
         owners.put(each, member.member().memberId());

@@ -10,7 +10,7 @@ import io.vertx.core.json.JsonObject;
  * @param traffic of all its topics together
  * @param startedMs wall-clock time
  * @param cpu the share of all processors that it uses, 0 to 1
- * @param diskBytes the size of the disk with the data directory
+ * @param diskBytes the size of the disk with the data directory, without its reserved blocks
  * @param usedBytes of that disk, by anyone
  * @param metadataEndOffset one more than the last metadata entry that it has applied; -1 if unknown
  * @param controllerTerm the term of the controller that it knows; -1 if unknown

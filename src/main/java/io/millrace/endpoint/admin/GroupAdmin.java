@@ -197,7 +197,7 @@ public final class GroupAdmin {
                     offsets(group, List.of())
                         .compose(
                             offsets ->
-                                finder.find(
+                                finder.findInWholeTopics(
                                     description.described(),
                                     offsets,
                                     this::mayDescribe,

@@ -23,8 +23,22 @@ public record GroupProgress(
     return partitions.stream().mapToLong(PartitionProgress::lag).sum();
   }
 
+  /**
+   * The records in partitions without a committed offset. They are not in the lag, since only a
+   * consumer knows whether it will start before or after them.
+   */
+  public long withoutPosition() {
+    return partitions.stream()
+        .filter(each -> each.isKnown() && !each.hasCommitted())
+        .mapToLong(each -> Math.max(0, each.endOffset() - each.firstUnread()))
+        .sum();
+  }
+
   public long behindTransaction() {
-    return partitions.stream().mapToLong(PartitionProgress::behindTransaction).sum();
+    return partitions.stream()
+        .filter(each -> each.hasCommitted() || !each.memberId().isEmpty())
+        .mapToLong(PartitionProgress::behindTransaction)
+        .sum();
   }
 
   /** The age of the oldest unread record that was looked up; 0 if there is none. */

@@ -47,6 +47,7 @@ public final class PreviewAdmin {
   private final AdminServices services;
   private final NodeSettings settings;
   private final ClientAccess access;
+  private final LaterDeletions later = new LaterDeletions();
 
   /** A change of one topic: of its settings, or by the offset at which each partition begins. */
   private record Change(TopicImage topic, RetentionChange retention, IntToLongFunction start) {}
@@ -93,6 +94,11 @@ public final class PreviewAdmin {
                 .flatMap(topic -> shortening(topic, next.ofTopic(topic)))
                 .toList())
         .map(this::withoutHiddenNames);
+  }
+
+  /** The records in this object's preview of settings that go only later, by topic. */
+  public Future<Map<String, Long>> laterRecords() {
+    return later.count(services.clients().reports());
   }
 
   /** Finds the reasons why the trash would not keep records of a topic that are deleted now. */
@@ -236,6 +242,16 @@ public final class PreviewAdmin {
       }
       if (retention.leavesStore()) {
         start = Math.max(start, localStart.offset());
+      }
+      // Retention by age also deletes the active segment, once all of its records are too old.
+      if (retention.keepsLess() && young.offset() >= 0 && partition.leader().isPresent()) {
+        TopicImage topic = change.topic();
+        later.add(
+            topic.name().value(),
+            topic.partitionId(partition.partition()),
+            partition.leader().get(),
+            extent,
+            start);
       }
       records += extent.recordsBefore(start);
       localBytes += partition.replicas().size() * extent.local().bytesBefore(start);

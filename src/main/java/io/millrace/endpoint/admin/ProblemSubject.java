@@ -81,7 +81,7 @@ record ProblemSubject(String about) {
     if (services.image().broker(new NodeId(number(name()))).isEmpty()) {
       throw new StreamException(
           ErrorCode.BROKER_NOT_FOUND,
-          "there is no node %s; there are %s"
+          "there is no node %s; the node ids are: %s"
               .formatted(
                   name(),
                   services.image().brokers().stream()

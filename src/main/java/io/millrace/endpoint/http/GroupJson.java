@@ -55,6 +55,9 @@ final class GroupJson {
             .put("rebalanceCause", group.rebalanceCause())
             .put("lag", numberIf(progress.isKnown(), progress.lag()))
             .put("behindMs", numberIf(progress.isKnown(), progress.behindMs()));
+    if (group.type() != GroupType.SHARE && progress.withoutPosition() > 0) {
+      json.put("withoutPosition", JsonReply.number(progress.withoutPosition()));
+    }
     return withBehindTransaction(json, progress.behindTransaction())
         .put(
             "members",

@@ -7,6 +7,7 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
 
 /** The JSON form of what a change would delete. */
 final class PreviewJson {
@@ -14,14 +15,26 @@ final class PreviewJson {
 
   private PreviewJson() {}
 
-  static JsonObject of(List<DeletionPreview> previews) {
+  /**
+   * @param admin the one that has made the previews
+   */
+  static Future<JsonObject> of(List<DeletionPreview> previews, PreviewAdmin admin) {
+    return admin.laterRecords().map(later -> of(previews, later));
+  }
+
+  private static JsonObject of(List<DeletionPreview> previews, Map<String, Long> later) {
     long bytes =
         previews.stream().anyMatch(DeletionPreview::isIncomplete)
             ? UNKNOWN
             : previews.stream().mapToLong(each -> each.localBytes() + each.storedBytes()).sum();
     return new JsonObject()
         .put("deletesBytes", JsonReply.number(bytes))
-        .put("deletes", new JsonArray(previews.stream().map(PreviewJson::topic).toList()));
+        .put(
+            "deletes",
+            new JsonArray(
+                previews.stream()
+                    .map(each -> topic(each, later.getOrDefault(each.topic(), 0L)))
+                    .toList()));
   }
 
   /**
@@ -31,14 +44,11 @@ final class PreviewJson {
    */
   static Future<JsonObject> ofTopic(
       List<DeletionPreview> previews, PreviewAdmin admin, Operation right) {
-    JsonObject json = of(previews);
-    return previews.isEmpty()
-        ? Future.succeededFuture(json)
-        : admin
-            .undoWarnings(previews.get(0).topic(), right)
-            .map(
-                warnings ->
-                    warnings.isEmpty() ? json : json.put("warnings", new JsonArray(warnings)));
+    Future<List<String>> warnings =
+        previews.isEmpty()
+            ? Future.succeededFuture(List.of())
+            : admin.undoWarnings(previews.get(0).topic(), right);
+    return of(previews, admin).compose(json -> warnings.map(all -> withWarnings(json, all)));
   }
 
   /** Adds further warnings to a preview. */
@@ -50,13 +60,15 @@ final class PreviewJson {
             preview.getJsonArray("warnings", new JsonArray()).copy().addAll(new JsonArray(more)));
   }
 
-  private static JsonObject topic(DeletionPreview preview) {
-    return new JsonObject()
-        .put("topic", preview.topic())
-        .put("records", JsonReply.number(preview.records()))
-        .put("localBytes", JsonReply.number(preview.localBytes()))
-        .put("storedBytes", JsonReply.number(preview.storedBytes()))
-        .put("compacts", preview.compacts())
-        .put("uncountedPartitions", preview.uncountedPartitions());
+  private static JsonObject topic(DeletionPreview preview, long laterRecords) {
+    JsonObject json =
+        new JsonObject()
+            .put("topic", preview.topic())
+            .put("records", JsonReply.number(preview.records()))
+            .put("localBytes", JsonReply.number(preview.localBytes()))
+            .put("storedBytes", JsonReply.number(preview.storedBytes()))
+            .put("compacts", preview.compacts())
+            .put("uncountedPartitions", preview.uncountedPartitions());
+    return laterRecords == 0 ? json : json.put("laterRecords", JsonReply.number(laterRecords));
   }
 }

@@ -90,7 +90,15 @@ final class QueueAdminRoutes implements HttpRoutes {
   private void peek(RoutingContext context, ClientAccess access) {
     access.require(Operation.DESCRIBE, ResourceType.GROUP, group(context));
     JsonMembers body = JsonMembers.of(context);
-    QueueRange range = range(body);
+    QueueRange chosen = range(body);
+    QueueRange range =
+        body.has("fromOffset")
+            ? new QueueRange(
+                chosen.topic(),
+                chosen.partition(),
+                body.natural("fromOffset", Long.MAX_VALUE),
+                chosen.lastOffset())
+            : chosen;
     int maxRecords = body.integer("maxRecords", PEEKED_RECORDS);
     DeadLetterAction letters =
         body.bool("dead", false) ? DeadLetterAction.LIST : DeadLetterAction.NONE;

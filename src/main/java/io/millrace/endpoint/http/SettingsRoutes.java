@@ -73,6 +73,7 @@ final class SettingsRoutes implements HttpRoutes {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "nothing to change: expected \"settings\"");
     }
+    PreviewAdmin previewer = new PreviewAdmin(admin, broker, access);
     JsonReply.answer(
         context,
         new SettingsAdmin(admin, access)
@@ -81,9 +82,10 @@ final class SettingsRoutes implements HttpRoutes {
             .compose(
                 reply ->
                     validateOnly
-                        ? new PreviewAdmin(admin, broker, access)
+                        ? previewer
                             .ofClusterSettings(node(context).isEmpty() ? settings : Map.of())
-                            .map(previews -> reply.mergeIn(PreviewJson.of(previews)))
+                            .compose(previews -> PreviewJson.of(previews, previewer))
+                            .map(reply::mergeIn)
                         : Future.succeededFuture(reply)));
   }
 

@@ -12,6 +12,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import io.millrace.model.image.NodeSettings;
@@ -92,7 +93,7 @@ final class TopicListing {
         Arrays.asList(request.getParam("search", "").toLowerCase(Locale.ROOT).split("\\s+"));
     List<TopicImage> found =
         access.topics(DESCRIBE).stream()
-            .filter(topic -> withInternal || !topic.isInternal())
+            .filter(topic -> withInternal || !isInternal(topic))
             .filter(
                 topic -> {
                   String name = topic.name().value().toLowerCase(Locale.ROOT);
@@ -125,12 +126,17 @@ final class TopicListing {
         .map(all -> json(Row.of(topic, all), access));
   }
 
+  /** The registry's topic of schemas counts too, since only the server may change it. */
+  private static boolean isInternal(TopicImage topic) {
+    return StateTopics.holdsState(topic.name(), topic.settings());
+  }
+
   private JsonObject json(Row row, ClientAccess access) {
     TopicImage topic = row.topic();
     List<PartitionImage> partitions = topic.partitions();
     JsonObject json =
         TopicDescriptions.summary(topic)
-            .put("internal", topic.isInternal())
+            .put("internal", isInternal(topic))
             .put("replicationFactor", topic.replicationFactor())
             .put("sizeBytes", JsonReply.number(row.load().sizeBytes()))
             .put("recordsInPerSecond", row.load().recordsInPerSecond())

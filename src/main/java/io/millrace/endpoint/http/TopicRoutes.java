@@ -257,18 +257,15 @@ final class TopicRoutes implements HttpRoutes {
           "the topic has %s partitions; expected a higher number than that, not %s"
               .formatted(now, partitions));
     }
+    PreviewAdmin previewer = new PreviewAdmin(admin, broker, access);
     Future<List<DeletionPreview>> previews =
         settings.isEmpty()
             ? Future.succeededFuture(List.of())
-            : new PreviewAdmin(admin, broker, access)
-                .ofTopicSettings(topic.name().value(), settings);
+            : previewer.ofTopicSettings(topic.name().value(), settings);
     JsonReply.answer(
         context,
         previews
-            .compose(
-                all ->
-                    PreviewJson.ofTopic(
-                        all, new PreviewAdmin(admin, broker, access), ALTER_CONFIGS))
+            .compose(all -> PreviewJson.ofTopic(all, previewer, ALTER_CONFIGS))
             .map(
                 json ->
                     PreviewJson.withWarnings(

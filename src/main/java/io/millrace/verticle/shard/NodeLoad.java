@@ -5,6 +5,8 @@ import io.millrace.bus.report.LoadReport;
 import io.millrace.bus.report.MemoryUse;
 import io.millrace.bus.report.TopicReport;
 import io.millrace.bus.report.Traffic;
+import io.millrace.log.Disk;
+import io.millrace.log.NioDisk;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.memory.MemoryPlan;
@@ -12,8 +14,6 @@ import io.millrace.verticle.NodeReportVerticle.Source;
 import io.millrace.verticle.shard.TopicMeters.Totals;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -109,14 +109,15 @@ public final class NodeLoad {
   private LoadReport ofNode() throws IOException {
     Sample then = before();
     Sample now = sample();
-    FileStore disk = Files.getFileStore(data);
+    Disk.Space disk = new NioDisk().space(data);
+    long totalBytes = disk.equals(Disk.Space.UNKNOWN) ? 0 : disk.totalBytes();
     Duration busy = now.processorTime().minus(then.processorTime());
     return new LoadReport(
         traffic(now.topics().keySet(), then, now),
         startedMs,
         busy.toNanos() / 1e9 / seconds(then, now) / processors(),
-        disk.getTotalSpace(),
-        disk.getTotalSpace() - disk.getUsableSpace(),
+        totalBytes,
+        Math.max(0, totalBytes - disk.usableBytes()),
         metadata.get().version() + 1,
         metadata.controllerTerm(),
         MemoryUse.of(memory));
