@@ -67,7 +67,7 @@ final class PackagePlan {
           row("model.access", "principals, and what ACLs allow them")
               .importing("model", "model.group", "model.quota"),
           row("model.restore", "requests and responses of a restore from the trash")
-              .importing("model"),
+              .importing("model", "model.image"),
           row("model.link", "links to other clusters, and their mirrors")
               .importing("model", "model.config"),
           row("model.memory", "the division of a node's memory into budgets")
