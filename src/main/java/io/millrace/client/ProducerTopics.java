@@ -144,7 +144,8 @@ final class ProducerTopics {
   private TopicQueues queuesOf(String topic) {
     String valid = new TopicName(topic).value();
     TopicQueues mine =
-        new TopicQueues(valid, partitioner, memory, loop, sender.connection().metrics());
+        new TopicQueues(
+            valid, partitioner, memory, loop, sender.connection().metrics(), () -> refresh(valid));
     TopicQueues before = topics.putIfAbsent(valid, mine);
     if (before != null) {
       return before;

@@ -29,8 +29,10 @@ final class TopicQueues {
   private final BufferMemory memory;
   private final EventLoop loop;
   private final ClientMetrics metrics;
+  private final Runnable refresh;
 
   private volatile @Nullable List<PartitionQueue> queues; // Null until the topic is known.
+  private volatile int resolvedCount; // A record for a later partition waits for a new count.
   private volatile int filling = -1; // Where batches without a chosen partition go now.
 
   private volatile @Nullable KeyLocator locator;
@@ -41,7 +43,7 @@ final class TopicQueues {
   private @Nullable StreamException refusal; // Why no more records may wait.
   private long everParked;
 
-  /** A record that waits for its topic to be known, or its key to be located. */
+  /** A record that waits for its topic or its partition to be known, or its key to be located. */
   record Parked(
       long number,
       ProducerRecord record,
@@ -55,7 +57,9 @@ final class TopicQueues {
       Partitioner partitioner,
       BufferMemory memory,
       EventLoop loop,
-      ClientMetrics metrics) {
+      ClientMetrics metrics,
+      Runnable refresh) {
+    this.refresh = refresh;
     this.metrics = metrics;
     this.topic = topic;
     this.partitioner = partitioner;
@@ -97,10 +101,10 @@ final class TopicQueues {
       return false;
     }
     List<PartitionQueue> known = queues;
-    if (known == null || locator != null) {
+    if (known == null || locator != null || record.partition() >= resolvedCount) {
       synchronized (parked) {
         known = queues;
-        if (known == null || locator != null) {
+        if (known == null || locator != null || record.partition() >= resolvedCount) {
           return park(record, sizeBound, whoWaits);
         }
       }
@@ -124,6 +128,8 @@ final class TopicQueues {
     everParked++;
     if (locating != null && parked.size() == 1) {
       loop.execute(locating::proceed);
+    } else if (locating == null && isKnown() && parked.size() == 1) {
+      loop.execute(refresh);
     }
     return true;
   }
@@ -233,6 +239,7 @@ final class TopicQueues {
       }
       parked.clear();
       queues = List.copyOf(known);
+      resolvedCount = known.size();
     }
     failures.forEach(Runnable::run);
   }
