@@ -166,7 +166,8 @@ final class ConsumerStream implements Connection.Listener {
     }
     unsubscribe();
     delivery.delivered().clear();
-    Subscription started = subscription.from(start);
+    boolean canReset = group == null && delivery.handlers().hasTableListener();
+    Subscription started = subscription.from(table.begin(start, canReset));
     state.beginSubscription(started);
     opening = whenOpen;
     watch.begin(started);
@@ -196,9 +197,7 @@ final class ConsumerStream implements Connection.Listener {
       group.leave();
       group.end();
     }
-    if (state.phase() != Phase.NONE) {
-      connection.send(new Unsubscribe(state.streamId()));
-    }
+    closeStream();
     state.endSubscription();
     established = false;
     receiver.rewind();
@@ -228,16 +227,12 @@ final class ConsumerStream implements Connection.Listener {
       failSubscription(ClientExceptions.unsupported("filters by a schema version"));
       return;
     }
-    if (!established) {
-      table.clear();
-    }
     receiver.onNewStream();
     state.toOpening();
-    StartPosition start = subscription.start();
-    StartFields fields = StartFields.of(start == null ? StartPosition.latest() : start);
-    if (established && group == null) {
-      fields = StartFields.resuming(subscription, resumeToken(receiver.positions()));
-    }
+    StartFields fields =
+        established && group == null
+            ? StartFields.resuming(subscription, resumeToken(receiver.positions()))
+            : table.firstStart(subscription);
     delivery.credit().onNewStream();
     CreditWindow.Grant credit = handover == null ? delivery.moreCredit() : CreditWindow.Grant.NONE;
     Subscribe message = fields.subscribe(state.streamId(), subscription, settings, broker, credit);
@@ -422,6 +417,7 @@ final class ConsumerStream implements Connection.Listener {
     connection.send(new Unsubscribe(state.streamId()));
     state.toNone();
     established = false;
+    table.onReset();
     givenStart.set(StartPosition.table());
     delivery.delivered().clear();
     receiver.rewind();
@@ -464,18 +460,27 @@ final class ConsumerStream implements Connection.Listener {
         // A topic that was just created may take a moment to be known to every node.
         && (failure.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
             || failures < NEW_TOPIC_RETRIES)) {
-      state.toNone();
-      failures++;
+      if (group == null) {
+        state.toNone();
+      }
       int failed = state.streamId();
-      loop.schedule(
-          backoff.delayMs(failures),
-          () -> {
-            if (state.phase() == Phase.NONE && state.streamId() == failed) {
-              open();
-            }
-          });
+      loop.schedule(backoff.delayMs(++failures), () -> retry(failed));
     } else {
       failSubscription(failure);
+    }
+  }
+
+  /** The broker may still try to join a member's last stream, which would take its partitions. */
+  private void retry(int failed) {
+    if (state.phase() != Phase.OPEN && state.streamId() == failed) {
+      closeStream();
+      open();
+    }
+  }
+
+  private void closeStream() {
+    if (state.phase() != Phase.NONE) {
+      connection.send(new Unsubscribe(state.streamId()));
     }
   }
 
@@ -492,9 +497,7 @@ final class ConsumerStream implements Connection.Listener {
     if (group != null) {
       group.leave();
     }
-    if (state.phase() != Phase.NONE) {
-      connection.send(new Unsubscribe(state.streamId()));
-    }
+    closeStream();
     failSubscription(failure);
   }
 

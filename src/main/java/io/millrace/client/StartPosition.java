@@ -37,7 +37,8 @@ public sealed interface StartPosition {
 
   /**
    * Continues from a resume token; partitions that it does not contain begin with their first
-   * record.
+   * record. With a {@link TableListener}, the token of a table continues that table, or resets it
+   * if the subscription differs.
    */
   record Resume(String token) implements StartPosition {}
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class TableContinuation {
   private final Map<TopicPartition, Position> snapshotEnds = new HashMap<>();
   private @Nullable Position identity;
+  private @Nullable String givenToken;
 
   /** The reason why a table may have missed deletions in a topic. */
   record Doubt(String topic, String cause) {
@@ -56,6 +58,40 @@ final class TableContinuation {
     return null;
   }
 
+  /**
+   * Begins a subscription, and returns its start. A table's token continues that table if the
+   * application can be told of a reset.
+   */
+  StartPosition begin(StartPosition start, boolean canReset) {
+    givenToken =
+        canReset && start instanceof StartPosition.Resume resume && isOfTable(resume.token())
+            ? resume.token()
+            : null;
+    return givenToken == null ? start : StartPosition.table();
+  }
+
+  private static boolean isOfTable(String token) {
+    try {
+      return ResumeToken.parse(token).positions().stream()
+          .anyMatch(entry -> ResumeToken.isOfTable(entry.partition()));
+    } catch (StreamException e) {
+      return false; // The broker refuses it, with this reason.
+    }
+  }
+
+  /** The start of a stream that continues no earlier one of this consumer. */
+  StartFields firstStart(Subscription wanted) {
+    snapshotEnds.clear();
+    identity = null;
+    return givenToken == null
+        ? StartFields.of(Objects.requireNonNullElse(wanted.start(), StartPosition.latest()))
+        : StartFields.resuming(wanted, givenToken);
+  }
+
+  void onReset() {
+    givenToken = null;
+  }
+
   /** Earlier ends stay: the application may still be in a snapshot that was received whole. */
   void add(TableOpened message) {
     for (Position entry : message.getTokenEntries()) {
@@ -70,11 +106,6 @@ final class TableContinuation {
   /** A seek ends the snapshot of a partition. */
   void onSought(TopicPartition partition) {
     snapshotEnds.remove(partition);
-  }
-
-  void clear() {
-    snapshotEnds.clear();
-    identity = null;
   }
 
   /** The entries for a token with these positions. */
