@@ -203,7 +203,9 @@ export function subscriptionOptions(given) {
     Object.assign(options, { autoCommitIntervalMs: 0 });
   }
   const credit = { creditRecords: given.creditRecords ?? 1000, creditBytes: given.creditBytes ?? 1 << 20 };
-  return withoutNulls({ ...options, ...credit, decode: decodingOf(given), start: startOf(given), offsets: given.offsets?.map(onlyPosition) });
+  const offsets = given.offsets?.map(onlyPosition);
+  const isInSnapshot = given.offsets?.some((/** @type {Members} */ each) => each.isInSnapshot) || null;
+  return withoutNulls({ ...options, ...credit, decode: decodingOf(given), start: startOf(given), offsets, isInSnapshot });
 }
 
 /** @type {(topic: unknown, given: Members) => Members} */

@@ -4,6 +4,8 @@ export interface Position {
   partition: number;
   /** The next record to read. */
   offset: bigint;
+  /** Set while a table's snapshot is unfinished. A table with onReset that continues from here begins afresh. */
+  isInSnapshot?: true;
 }
 
 /** A Position after JSON.stringify and JSON.parse. */

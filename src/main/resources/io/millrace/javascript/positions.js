@@ -62,6 +62,15 @@ export class Positions {
     return this.isBehind(key, toOffset) ? { type: 'gap', topic, partition, fromOffset: this.byKey.get(key)?.offset, toOffset, cause: 'truncation' } : null;
   }
 
+  /** @param {OfPartition} snapshotEnd */
+  #precedes(snapshotEnd) {
+    return (this.byKey.get(keyOf(snapshotEnd))?.offset ?? Infinity) < BigInt(snapshotEnd.nextOffset);
+  }
+
+  get isInSnapshot() {
+    return this.tableEntries.some((entry) => this.#precedes(entry));
+  }
+
   /**
    * The resume token; null unless all logs are known.
    * @param {string} clusterId
@@ -69,7 +78,7 @@ export class Positions {
   toToken(clusterId) {
     /** @type {any[]} */
     const positions = Array.from(this.byKey, ([key, { partition, offset }]) => ({ ...this.#logs.get(key), partition, nextOffset: offset }));
-    const entries = this.tableEntries.filter((entry) => !entry.topic || (this.byKey.get(keyOf(entry))?.offset ?? Infinity) < BigInt(entry.nextOffset));
+    const entries = this.tableEntries.filter((entry) => !entry.topic || this.#precedes(entry));
     return positions.every(({ topicId }) => topicId) ? toCursor(clusterId, [...positions, ...entries]) : null;
   }
 }

@@ -95,7 +95,7 @@ export class Reader {
    * @param {Message} subscription
    * @param {import('./queue.js').Stream} stream
    */
-  constructor({ autoCommit = true, ...options }, stream) {
+  constructor({ autoCommit = true, isInSnapshot, ...options }, stream) {
     this.#options = options;
     this.#stream = stream;
     this.#send = stream.send;
@@ -103,6 +103,11 @@ export class Reader {
     this.#onGap = options.onGap?.bind(options) ?? gapLogger();
     this.#member = options.group ? new GroupMember(options, autoCommit, this.#positions, stream) : null;
     this.#table = options.start === 'table' ? new Table(options) : null;
+    if (this.#table && isInSnapshot && options.onReset) {
+      // Offsets do not say where the snapshot ends, so the rest of it would come as the whole log.
+      this.#beforeReset = { resumeToken: this.resumeToken, positions: this.positions.map((each) => ({ ...each, isInSnapshot })) };
+      this.#table.restart('snapshot');
+    }
   }
 
   /** @param {Message[]} positions */
@@ -126,8 +131,9 @@ export class Reader {
   get positions() {
     if (this.#beforeReset) return this.#beforeReset.positions.map((each) => savable({ ...each }));
     if (!this.#hasBegun) return positionsOfStart(this.#options).map(savable);
+    const mark = this.#positions.isInSnapshot && { isInSnapshot: true };
     // A batch that is stored during a reconnection needs its positions, too.
-    return (this.#member?.manual && !this.#positions.byKey.size ? this.#member.kept : this.#positions.all).map((each) => savable({ ...each }));
+    return (this.#member?.manual && !this.#positions.byKey.size ? this.#member.kept : this.#positions.all).map((each) => savable({ ...each, ...mark }));
   }
 
   get isOutsideGroups() {
