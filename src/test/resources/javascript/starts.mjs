@@ -52,6 +52,33 @@ socket.close();
 assert.deepEqual([await next(), await next(), await next()], ['x', 'y', 'z']);
 service.close();
 
+// A member that keeps its own offsets and sends no topic ids, as one of 0.9.0, goes back only in a topic that was replaced.
+gate = Promise.resolve();
+class WithoutIds extends Held {
+  send(text) {
+    const message = JSON.parse(text);
+    if (message.type !== 'commit') super.send(JSON.stringify({ ...message, resumeToken: undefined }));
+  }
+}
+const older = new Millrace(url, { WebSocket: WithoutIds });
+const own = { topics: ['awaited'], group: 'own', autoCommit: false, start: 'offsets', offsets: [{ topic: 'awaited', partition: 0, offset: 2 }] };
+await assert.rejects(older.subscribe(own).ready, { name: 'UNKNOWN_TOPIC_OR_PARTITION' });
+await call('POST', 'awaited');
+await write('awaited', 'a', 'b', 'c');
+const nextOwn = loopOf(older.subscribe(own));
+assert.equal(await nextOwn(), 'c');
+gate = new Promise((closed) => socket.addEventListener('close', closed)).then(() => write('awaited', 'd'));
+socket.close();
+assert.equal(await nextOwn(), 'd');
+gate = new Promise((closed) => socket.addEventListener('close', closed)).then(async () => {
+  await call('DELETE', 'awaited');
+  await call('POST', 'awaited');
+  await write('awaited', 'x', 'y', 'z');
+});
+socket.close();
+assert.equal(await nextOwn(), 'x');
+older.close();
+
 // A member without partitions is ready too.
 const millrace = new Millrace(url);
 for (let member = 0; member < 2; member++) await millrace.subscribe({ topics: ['jobs'], group: 'spare' }).ready;

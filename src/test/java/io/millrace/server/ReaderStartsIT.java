@@ -1,10 +1,11 @@
 package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.BlockingAdmin;
+import io.millrace.client.BlockingConsumer;
 import io.millrace.client.Consumer;
-import io.millrace.client.ConsumerGap;
 import io.millrace.client.RebalanceListener;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
@@ -12,6 +13,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.testing.Await;
+import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestNodes;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -21,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,45 +40,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Crosses the kinds of reader with their starts, and with what can happen while a reader is
- * stopped. The oracle knows no offsets or rows, only this rule:
- *
- * <p>A reader gets every record that was written after it first asked for that topic, or a gap that
- * names it. Of a topic that is newer than the reader it gets all, unless it names a timestamp or a
- * count. It gets other records only if it asked for them.
+ * The starts that {@code StoriesIT} does not cover: a member's own offsets, and queues. A queue
+ * gets every job of its topics once, or reports that it was removed, whatever happens while its
+ * workers are stopped.
  */
 final class ReaderStartsIT {
-  private static final int COUNT = 1;
   private static final int BATCH = 4;
 
   @TempDir private static Path folder;
   private static TestNodes nodes;
   private static Vertx vertx;
   private static BlockingAdmin admin;
-
-  private enum Kind {
-    TOKEN,
-    TOKEN_OF_PATTERN,
-    GROUP,
-    GROUP_OF_PATTERN,
-    QUEUE;
-
-    boolean isPattern() {
-      return this == TOKEN_OF_PATTERN || this == GROUP_OF_PATTERN;
-    }
-
-    boolean isToken() {
-      return this == TOKEN || this == TOKEN_OF_PATTERN;
-    }
-  }
-
-  private enum Start {
-    DEFAULT,
-    EARLIEST,
-    /** A time that is later than all records. */
-    TIMESTAMP,
-    COUNT
-  }
 
   private enum Event {
     MORE_RECORDS,
@@ -88,9 +61,7 @@ final class ReaderStartsIT {
     SPLIT,
     ADDED_PARTITION,
     /** Its first attempt names a topic that is created afterwards. */
-    REFUSAL,
-    /** A member stops before its first commit, and its topic gets a partition. */
-    NO_COMMIT
+    REFUSAL
   }
 
   @BeforeAll
@@ -107,33 +78,14 @@ final class ReaderStartsIT {
     nodes.close();
   }
 
-  private static boolean isPossible(Kind kind, Start start, Event event) {
-    // A token replaces the start, and a queue has only two.
-    boolean hasStart =
-        kind.isToken()
-            ? start == Start.DEFAULT
-            : kind != Kind.QUEUE || start == Start.DEFAULT || start == Start.EARLIEST;
-    return hasStart
-        && switch (event) {
-          case OLD_TOPIC -> !kind.isPattern();
-          case REFUSAL -> kind == Kind.GROUP || kind == Kind.QUEUE;
-          case NO_COMMIT -> !kind.isToken() && kind != Kind.QUEUE && start == Start.DEFAULT;
-          default -> true;
-        };
-  }
-
   @Test
-  void shouldNeitherSkipNorRepeatWhateverHappensWhileAReaderIsStopped() {
+  void shouldNeitherSkipNorRepeatWhateverHappensWhileAQueueIsStopped() {
     // given
     List<Case> cases = new ArrayList<>();
-    for (Kind kind : Kind.values()) {
-      for (Start start : Start.values()) {
-        for (Event event : Event.values()) {
-          if (isPossible(kind, start, event)) {
-            cases.add(new Case(kind, start, event, false, "c" + cases.size()));
-            cases.add(new Case(kind, start, event, true, "c" + cases.size()));
-          }
-        }
+    for (Event event : Event.values()) {
+      for (boolean deletes : List.of(false, true)) {
+        cases.add(new Case(event, false, deletes, "c" + cases.size()));
+        cases.add(new Case(event, true, deletes, "c" + cases.size()));
       }
     }
     forEach(cases, Case::visitAndLeave);
@@ -153,13 +105,19 @@ final class ReaderStartsIT {
   @Test
   void shouldKeepAMemberAtItsOwnOffsetInANewerTopicUnlessThatIsReplaced() throws Exception {
     // given a group that is older than two topics, and a member that never commits
-    Case own = new Case(Kind.GROUP, Start.DEFAULT, Event.REFUSAL, false, "own");
-    Map<String, String> settings = own.settings();
-    settings.put("enable.auto.commit", "false");
-    own.create("own-old");
-    ReaderVisit.read(vertx, settings, Subscription.topics("own-old"), 1);
+    Case own = new Case(Event.REFUSAL, false, false, "own");
+    Map<String, String> settings =
+        SettingPairs.of(
+            "bootstrap.servers",
+            nodes.addresses(Listener.TCP),
+            "group.id",
+            "own",
+            "enable.auto.commit",
+            "false");
     Subscription both = Subscription.topics("own-a", "own-b");
-    assertThat(ReaderVisit.read(vertx, settings, both, 2).refusal).isNotNull();
+    try (BlockingConsumer early = BlockingConsumer.open(settings)) {
+      assertThatThrownBy(() -> early.subscribe(both)).hasMessageContaining("own-a");
+    }
     own.create("own-a");
     own.create("own-b");
     Map<TopicPartition, Long> saved =
@@ -193,7 +151,7 @@ final class ReaderStartsIT {
   @Test
   void shouldLetAQueueSkipANewTopicButNoAddedPartitionIfItsSettingSaysLatest() throws Exception {
     // given
-    Case jobs = new Case(Kind.QUEUE, Start.DEFAULT, Event.NEW_TOPIC, false, "set");
+    Case jobs = new Case(Event.NEW_TOPIC, false, false, "set");
     nodes
         .http(1)
         .call(
@@ -248,7 +206,6 @@ final class ReaderStartsIT {
         });
   }
 
-  /** A record, and what the rule says about it. */
   private static final class Written {
     private String value;
     private TopicPartition partition;
@@ -257,10 +214,9 @@ final class ReaderStartsIT {
     private boolean isDeleted;
   }
 
-  /** One reader, with its two topics. */
+  /** One queue, with its two topics. */
   private static final class Case {
-    private final Kind kind;
-    private final Start start;
+    private final boolean fromEarliest;
     private final Event event;
     private final boolean deletes;
     private final String name;
@@ -269,12 +225,10 @@ final class ReaderStartsIT {
     private final List<Written> written = new ArrayList<>();
     private final Map<String, Integer> partitionCounts = new HashMap<>();
     private final Set<String> askedFor = new LinkedHashSet<>();
-    private final Set<String> newerTopics = new HashSet<>();
     private final List<ReaderVisit> visits = new ArrayList<>();
 
-    Case(Kind kind, Start start, Event event, boolean deletes, String name) {
-      this.kind = kind;
-      this.start = start;
+    Case(Event event, boolean fromEarliest, boolean deletes, String name) {
+      this.fromEarliest = fromEarliest;
       this.event = event;
       this.deletes = deletes;
       this.name = name;
@@ -287,9 +241,9 @@ final class ReaderStartsIT {
       if (event == Event.OLD_TOPIC) {
         create(second);
       }
-      ask(first);
-      if (event == Event.REFUSAL || kind.isPattern()) {
-        ask(second);
+      askedFor.add(first);
+      if (event == Event.REFUSAL) {
+        askedFor.add(second);
       }
       visit();
       switch (event) {
@@ -300,10 +254,10 @@ final class ReaderStartsIT {
           create(first);
         }
         case SPLIT -> admin.splitTopic(new TopicName(first), 1, false, true);
-        case ADDED_PARTITION, NO_COMMIT -> admin.createPartitions(new TopicName(first), 2);
+        case ADDED_PARTITION -> admin.createPartitions(new TopicName(first), 2);
         default -> {}
       }
-      if (Set.of(Event.SPLIT, Event.ADDED_PARTITION, Event.NO_COMMIT).contains(event)) {
+      if (event == Event.SPLIT || event == Event.ADDED_PARTITION) {
         partitionCounts.put(first, 2);
       }
       for (String topic : partitionCounts.keySet()) {
@@ -313,16 +267,13 @@ final class ReaderStartsIT {
         deleteAllButTheLastTwo();
       }
       if (partitionCounts.containsKey(second)) {
-        ask(second);
+        askedFor.add(second);
       }
     }
 
     void create(String topic) throws Exception {
       admin.createTopic(new TopicName(topic), 1, Map.of(), false);
       partitionCounts.put(topic, 1);
-      if (!visits.isEmpty()) {
-        newerTopics.add(topic);
-      }
       write(topic);
     }
 
@@ -357,63 +308,8 @@ final class ReaderStartsIT {
       }
     }
 
-    /** The reader names a topic, and with that asks for some of its past. */
-    private void ask(String topic) {
-      if (askedFor.add(topic) && !(event == Event.REFUSAL && kind == Kind.GROUP)) {
-        askForPast(topic);
-      }
-    }
-
-    private void askForPast(String topic) {
-      List<Written> past = in(TopicPartition.of(topic, 0)).toList();
-      boolean continues = kind.isToken() && !visits.isEmpty();
-      for (Written each : past) {
-        each.isDue |=
-            switch (continues || kind == Kind.QUEUE ? Start.EARLIEST : start) {
-              case DEFAULT -> newerTopics.contains(topic);
-              case EARLIEST -> !each.isDeleted;
-              case TIMESTAMP -> false;
-              case COUNT -> each.offset >= past.size() - COUNT;
-            };
-      }
-    }
-
-    Map<String, String> settings() {
-      Map<String, String> settings = new HashMap<>();
-      settings.put("bootstrap.servers", nodes.addresses(Listener.TCP));
-      if (!kind.isToken()) {
-        settings.put("group.id", name);
-        settings.put("enable.auto.commit", String.valueOf(event != Event.NO_COMMIT));
-      }
-      return settings;
-    }
-
     void visit() throws IOException {
-      List<String> topics = List.copyOf(askedFor);
-      if (kind == Kind.QUEUE) {
-        visits.add(ReaderVisit.work(nodes.http(1), name, topics, start == Start.EARLIEST));
-        return;
-      }
-      if (event == Event.REFUSAL && !visits.isEmpty() && start != Start.DEFAULT) {
-        // In the topic that existed, the start that it names counts from the accepted attempt.
-        in(TopicPartition.of(first, 0)).forEach(each -> each.isDue = false);
-        askForPast(first);
-      }
-      Subscription wanted =
-          kind.isPattern() ? Subscription.pattern(name + "-.") : Subscription.topics(topics);
-      if (kind.isToken() && !visits.isEmpty()) {
-        wanted = wanted.from(StartPosition.resume(visits.get(0).token));
-      } else if (start != Start.DEFAULT) {
-        wanted =
-            wanted.from(
-                switch (start) {
-                  case TIMESTAMP -> StartPosition.timestamp(Long.MAX_VALUE / 2);
-                  case COUNT -> StartPosition.last(COUNT);
-                  default -> StartPosition.earliest();
-                });
-      }
-      int partitions = topics.stream().mapToInt(t -> partitionCounts.getOrDefault(t, 0)).sum();
-      visits.add(ReaderVisit.read(vertx, settings(), wanted, partitions));
+      visits.add(ReaderVisit.work(nodes.http(1), name, List.copyOf(askedFor), fromEarliest));
     }
 
     Stream<String> violations() {
@@ -423,37 +319,29 @@ final class ReaderStartsIT {
       if (last.refusal != null || (visits.get(0).refusal != null) != (event == Event.REFUSAL)) {
         found.add("refusals " + visits.get(0).refusal + " and " + last.refusal);
       }
-      long unreported = -last.removed;
-      boolean hasLost = false;
+      long lost = 0;
       for (Written each : written) {
         int times = Collections.frequency(got, each.value);
-        boolean isMissing = each.isDue && times == 0;
-        hasLost |= isMissing;
-        if (times > (each.isDue ? 1 : 0)) {
+        // The past of a topic that the queue adds begins at its oldest record.
+        boolean isOwed = each.isDue || !each.isDeleted;
+        if (times > 1 || (times == 0 && !each.isDeleted)) {
           found.add("got " + each.value + " " + times + " times");
-        } else if (isMissing && !each.isDeleted) {
-          found.add("skipped " + each.value);
-        } else if (isMissing && last.gaps.stream().noneMatch(gap -> names(gap, each))) {
-          unreported++;
         }
+        lost += times == 0 && isOwed ? 1 : 0;
       }
-      if (unreported > 0) {
-        found.add(unreported + " records are in no gap");
-      } else if (!hasLost && (last.removed > 0 || !last.gaps.isEmpty())) {
-        found.add("a needless gap: " + last.gaps);
+      if (lost > last.removed || (lost == 0 && last.removed > 0)) {
+        found.add(lost + " jobs are lost, and it reports " + last.removed);
       }
       return found.stream().limit(1).map(what -> this + ": " + what);
     }
 
-    private static boolean names(ConsumerGap gap, Written record) {
-      return TopicPartition.of(gap.topic(), gap.partition()).equals(record.partition)
-          && gap.fromOffset() <= record.offset
-          && record.offset < gap.toOffset();
-    }
-
     @Override
     public String toString() {
-      return "%s %s %s%s".formatted(kind, start, event, deletes ? " and deleted records" : "");
+      return "%s%s%s"
+          .formatted(
+              event,
+              fromEarliest ? " from the earliest" : "",
+              deletes ? " and deleted records" : "");
     }
   }
 }

@@ -1,68 +1,26 @@
 package io.millrace.server;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.client.Consumer;
-import io.millrace.client.ConsumerGap;
-import io.millrace.client.Subscription;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.StreamException;
-import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One run of a reader: it subscribes, takes all that it is given, and stops. */
+/** One run of a queue's worker: it takes all that it is given, and stops. */
 final class ReaderVisit {
   final List<String> values = new CopyOnWriteArrayList<>();
-  final List<ConsumerGap> gaps = new CopyOnWriteArrayList<>();
 
   /** The number of records that a queue reports as removed before it could deliver them. */
   long removed;
 
-  String token;
   ErrorCode refusal;
-
-  /** Reads with the Java client until it has caught up in so many partitions. */
-  static ReaderVisit read(
-      Vertx vertx, Map<String, String> settings, Subscription wanted, int partitions) {
-    ReaderVisit visit = new ReaderVisit();
-    Promise<String> caughtUp = Promise.promise();
-    Consumer consumer =
-        Consumer.create(vertx, settings)
-            .gapHandler(visit.gaps::add)
-            .exceptionHandler(caughtUp::tryFail)
-            .caughtUpHandler(
-                told -> {
-                  if (ResumeToken.parse(told.resumeToken()).positions().size() == partitions) {
-                    caughtUp.tryComplete(told.resumeToken());
-                  }
-                })
-            .handler(record -> visit.values.add(record.valueText()));
-    try {
-      visit.token =
-          consumer
-              .subscribe(wanted)
-              .compose(begun -> caughtUp.future())
-              .timeout(Await.LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-              .await();
-    } catch (StreamException e) {
-      visit.refusal = e.code();
-    } finally {
-      consumer.close().await();
-    }
-    return visit;
-  }
 
   /** Takes the jobs of a queue over HTTP until it has begun in all partitions, and is empty. */
   static ReaderVisit work(Http http, String queue, List<String> topics, boolean fromEarliest)

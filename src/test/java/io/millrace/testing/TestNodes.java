@@ -74,6 +74,11 @@ public final class TestNodes implements AutoCloseable {
     aheadMs.addAndGet(time.toMillis());
   }
 
+  /** The time on that clock, in milliseconds since 1970. */
+  public long clockMs() {
+    return clock.wallClockMs();
+  }
+
   /** Starts so many nodes, and waits until all are ready. */
   public static TestNodes start(Path folder, int size, Map<String, String> settings) {
     TestNodes nodes = new TestNodes(folder, size, node -> settings);

@@ -1,0 +1,161 @@
+package io.millrace.stories;
+
+import io.millrace.testing.Await;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Applications with the JavaScript client, all in one process of Node. Calls, their results and
+ * events are lines of JSON.
+ *
+ * <p>Threading: any.
+ */
+final class NodeApplications implements AutoCloseable {
+  private static final String SCRIPT = "src/test/resources/javascript/stories.mjs";
+
+  private final Process process;
+  private final Writer input;
+  private final AtomicInteger lastId = new AtomicInteger();
+  private final Map<Integer, CompletableFuture<Object>> calls = new ConcurrentHashMap<>();
+  private final Map<Integer, Application.Listener> listeners = new ConcurrentHashMap<>();
+
+  NodeApplications() throws IOException {
+    process =
+        new ProcessBuilder("node", "--no-warnings", "--experimental-websocket", SCRIPT)
+            .redirectErrorStream(true)
+            .start();
+    input = process.outputWriter(StandardCharsets.UTF_8);
+    new Thread(this::readOutput, "node-applications").start();
+  }
+
+  private void readOutput() {
+    BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
+    StringBuilder other = new StringBuilder("Node has ended: ");
+    output
+        .lines()
+        .forEach(
+            line -> {
+              if (line.startsWith("[\"")) {
+                receive(new JsonArray(line));
+              } else {
+                other.append(line).append('\n');
+              }
+            });
+    calls.values().forEach(call -> call.completeExceptionally(new IOException(other.toString())));
+  }
+
+  private void receive(JsonArray line) {
+    int id = line.getInteger(1);
+    Application.Listener listener = listeners.get(id);
+    switch (line.getString(0)) {
+      case "result" -> calls.remove(id).complete(line.getValue(2));
+      case "error" -> calls.remove(id).completeExceptionally(new IOException(line.getString(2)));
+      case "record" ->
+          listener.onRecord(
+              line.getString(2),
+              line.getInteger(3),
+              line.getInteger(4),
+              line.getString(5),
+              line.getString(6));
+      case "gap" ->
+          listener.onGap(
+              line.getString(2),
+              line.getInteger(3),
+              line.getLong(4),
+              line.getLong(5),
+              line.getString(6));
+      case "reset" -> listener.onReset();
+      default -> listener.onEnd(line.getString(2));
+    }
+  }
+
+  Application open(String address, Application.Settings settings, Application.Listener listener)
+      throws Exception {
+    Remote application = new Remote();
+    listeners.put(application.id, listener);
+    application.call("open", "http://" + address, JsonObject.mapFrom(settings));
+    return application;
+  }
+
+  /** The process ends with its input, unless a client has left a socket or a timer behind. */
+  @Override
+  public void close() throws IOException {
+    try {
+      input.close();
+      Await.until("Node ends once all its clients are closed", () -> !process.isAlive());
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private final class Remote implements Application {
+    private final int id = lastId.incrementAndGet();
+
+    private Object call(String method, Object... arguments) throws Exception {
+      int callId = lastId.incrementAndGet();
+      CompletableFuture<Object> result = new CompletableFuture<>();
+      calls.put(callId, result);
+      String line = JsonArray.of(callId, id, method, Arrays.asList(arguments)).encode();
+      synchronized (input) {
+        input.append(line).append('\n').flush();
+      }
+      return result.get(Await.LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void subscribe(Wish wish) throws Exception {
+      call("subscribe", JsonObject.mapFrom(wish));
+    }
+
+    @Override
+    public String awaitReady() throws Exception {
+      return (String) call("awaitReady");
+    }
+
+    @Override
+    public int partitions() throws Exception {
+      return (Integer) call("partitions");
+    }
+
+    @Override
+    public void allow(int records) throws Exception {
+      call("allow", records);
+    }
+
+    @Override
+    public void failOnce() {
+      // A loop that throws calls its iterator's return, which is one of the ways to stop.
+    }
+
+    @Override
+    public void send(List<Written> records) throws Exception {
+      call("send", records.stream().map(JsonObject::mapFrom).toList());
+    }
+
+    @Override
+    public boolean commit(String topic, int partition, int offset) throws Exception {
+      return (Boolean) call("commit", topic, partition, offset);
+    }
+
+    @Override
+    public void stop(Stop way) throws Exception {
+      call("stop", way.name());
+    }
+
+    @Override
+    public void close() throws Exception {
+      call("close");
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.millrace.stories;
+
+import io.millrace.testing.Await;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The judge of one story. It knows what was written, what the application has asked for, and what
+ * it has got.
+ *
+ * <p>Threading: any. Each access holds its lock; a story takes that by {@link #change}.
+ */
+abstract class Oracle implements Application.Listener {
+  final Map<String, List<Log>> topics = new LinkedHashMap<>();
+  Condition condition = Condition.NONE;
+  private final List<String> lines = new ArrayList<>();
+  private String violation;
+  private int recordsGot;
+
+  /** A partition was created, alone or with its topic. */
+  abstract void onCreated(Log log);
+
+  /** The application is about to subscribe to these topics, some of which may be missing. */
+  abstract void onSubscribing(List<String> names, boolean isPattern);
+
+  /** Judges a record that is as it was written. */
+  abstract void judge(Log log, int offset, boolean isRemoval);
+
+  abstract void judgeGap(Log log, long fromOffset, long toOffset);
+
+  /** Something that the application should get and has not; null if there is nothing. */
+  abstract String missing();
+
+  void onWriting(Log log, Written record) {
+    log.records.add(record);
+  }
+
+  void onCondition(Condition next) {
+    condition = next;
+  }
+
+  final List<Log> logs() {
+    return topics.values().stream().flatMap(List::stream).toList();
+  }
+
+  final synchronized void change(Runnable change) {
+    change.run();
+  }
+
+  final synchronized void note(String line) {
+    lines.add(line);
+  }
+
+  final synchronized String transcript() {
+    return String.join("\n", lines);
+  }
+
+  final void require(boolean holds, String otherwise) {
+    if (!holds && violation == null) {
+      violation = otherwise;
+      lines.add("    WRONG: " + otherwise);
+    }
+  }
+
+  private Log find(String topic, int partition) {
+    List<Log> logs = topics.getOrDefault(topic, List.of());
+    require(partition < logs.size(), "there is no partition " + topic + "/" + partition);
+    return partition < logs.size() ? logs.get(partition) : new Log(topic, partition);
+  }
+
+  @Override
+  public final synchronized void onRecord(
+      String topic, int partition, int offset, String key, String value) {
+    lines.add("    got %s/%s@%s %s=%s".formatted(topic, partition, offset, key, value));
+    Log log = find(topic, partition);
+    Written written = offset < log.size() ? log.records.get(offset) : null;
+    boolean isRemoval = value == null && key != null;
+    boolean isAsWritten =
+        written != null
+            && Objects.equals(key, written.key())
+            && (isRemoval || Objects.equals(value, written.value()));
+    require(isAsWritten, "this record was written as " + written);
+    if (isAsWritten) {
+      require(isRemoval || condition.matches(written), "this record does not meet the condition");
+      judge(log, offset, isRemoval);
+    }
+    recordsGot++;
+    notifyAll();
+  }
+
+  @Override
+  public final synchronized void onGap(
+      String topic, int partition, long fromOffset, long toOffset, String cause) {
+    lines.add("    gap %s/%s@%s-%s %s".formatted(topic, partition, fromOffset, toOffset, cause));
+    judgeGap(find(topic, partition), fromOffset, toOffset);
+    notifyAll();
+  }
+
+  @Override
+  public synchronized void onReset() {
+    require(false, "only a table can be reset");
+  }
+
+  @Override
+  public final synchronized void onEnd(String reason) {
+    require(false, "the subscription has ended: " + reason);
+    notifyAll();
+  }
+
+  final synchronized int recordsGot() {
+    return recordsGot;
+  }
+
+  /** Throws if the application has got something wrong. */
+  final synchronized void check() {
+    if (violation != null) {
+      throw new AssertionError(violation);
+    }
+  }
+
+  /** Waits until nothing is missing, or until that is enough. */
+  final synchronized void await(BooleanSupplier isEnough) throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + Await.LIMIT.toNanos();
+    while (violation == null && missing() != null && !isEnough.getAsBoolean()) {
+      long leftNanos = deadlineNanos - System.nanoTime();
+      require(leftNanos > 0, "it still lacks " + missing());
+      TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+    }
+    check();
+  }
+}

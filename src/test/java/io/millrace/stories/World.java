@@ -1,0 +1,113 @@
+package io.millrace.stories;
+
+import io.millrace.client.BlockingAdmin;
+import io.millrace.client.BlockingProducer;
+import io.millrace.endpoint.Listener;
+import io.millrace.testing.SettingPairs;
+import io.millrace.testing.TestNodes;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.net.NetClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Phaser;
+
+/**
+ * The node that many stories share. Their chapters end together, and then one of the {@link
+ * #EVENTS} happens to all. So a story has the same events when it runs alone.
+ *
+ * <p>Threading: any.
+ */
+final class World implements AutoCloseable {
+  enum Event {
+    MINUTE,
+    RESTART
+  }
+
+  static final List<Event> EVENTS = List.of(Event.MINUTE, Event.RESTART, Event.MINUTE);
+
+  /** A connection may have one stream, so the next subscription shows if the last was not freed. */
+  private static final Map<String, String> SETTINGS =
+      SettingPairs.of(
+          "stream.max.per.connection", "1",
+          "stream.ping.timeout.ms", "60000",
+          "event.loops", "1",
+          "topic.defaults.flush.mode", "async",
+          "auto.create.topics.enable", "false");
+
+  final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+  final BlockingAdmin admin;
+  final BlockingProducer producer;
+  private final TestNodes nodes;
+  private final Context links = vertx.getOrCreateContext();
+  private final NetClient linkClient = vertx.createNetClient();
+  private final Phaser chapters;
+
+  World(Path folder, int stories) {
+    nodes = TestNodes.start(folder, 1, SETTINGS);
+    Map<String, String> direct = clientSettings(nodes.addresses(Listener.TCP));
+    admin = BlockingAdmin.open(direct);
+    producer = BlockingProducer.open(direct);
+    chapters = new Phaser(stories + 1);
+  }
+
+  /** The settings of a Java client. Only a story ends its connections, however busy the machine. */
+  static Map<String, String> clientSettings(String address) {
+    return SettingPairs.of(
+        "bootstrap.servers",
+        address,
+        "connection.ping.ms",
+        "30000",
+        "connection.ping.timeout.ms",
+        "60000");
+  }
+
+  Link link(Listener listener) {
+    return new Link(links, linkClient, nodes.port(1, listener));
+  }
+
+  long clockMs() {
+    return nodes.clockMs();
+  }
+
+  /** Waits until all stories have ended their chapter, and the next event has happened. */
+  void endChapter() {
+    chapters.arriveAndAwaitAdvance();
+    chapters.arriveAndAwaitAdvance();
+  }
+
+  void endStory() {
+    chapters.arriveAndDeregister();
+  }
+
+  /** Lets each event happen when the stories are ready for it. */
+  void runEvents() throws InterruptedException {
+    try {
+      for (Event event : EVENTS) {
+        chapters.arriveAndAwaitAdvance();
+        // The coordinators answer this after all that the node has told them.
+        admin.listGroups();
+        if (event == Event.MINUTE) {
+          nodes.advanceClock(Duration.ofSeconds(61));
+        } else {
+          nodes.stop(List.of(1));
+          nodes.start(List.of(1));
+        }
+        chapters.arriveAndAwaitAdvance();
+      }
+    } finally {
+      chapters.arriveAndDeregister();
+    }
+  }
+
+  @Override
+  public void close() {
+    producer.close();
+    admin.close();
+    vertx.close().await();
+    nodes.close();
+  }
+}
