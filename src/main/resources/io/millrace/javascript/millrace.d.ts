@@ -5,7 +5,7 @@ export interface Position {
   /** The next record to read. */
   offset: bigint;
   /** Set while a table's snapshot is unfinished. A table with onReset that continues from here begins afresh. */
-  isInSnapshot?: true;
+  isInSnapshot?: boolean;
 }
 
 /** A Position after JSON.stringify and JSON.parse. */

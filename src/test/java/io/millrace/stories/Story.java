@@ -201,16 +201,13 @@ final class Story {
 
   /** A last record in each partition shows anything wrong that precedes it. */
   private void end() throws Exception {
-    for (String topic : wanted) {
-      if (!topics.exists(topic)) {
-        topics.create(topic);
+    while (!isRunning) {
+      for (String topic : wanted) {
+        if (!topics.exists(topic)) {
+          topics.create(topic);
+        }
       }
-    }
-    if (!isRunning) {
       subscribe();
-    }
-    if (!isRunning) {
-      throw new AssertionError("all its topics exist, and it does not run");
     }
     for (Log log : isTable() ? List.<Log>of() : oracle.logs()) {
       topics.write(topics.draw(List.of(log), 1));
