@@ -229,10 +229,9 @@ final class ConsumerStream implements Connection.Listener {
     }
     receiver.onNewStream();
     state.toOpening();
+    String token = established && group == null ? resumeToken(receiver.positions()) : null;
     StartFields fields =
-        established && group == null
-            ? StartFields.resuming(subscription, resumeToken(receiver.positions()))
-            : table.firstStart(subscription);
+        token == null ? table.firstStart(subscription) : StartFields.resuming(subscription, token);
     delivery.credit().onNewStream();
     CreditWindow.Grant credit = handover == null ? delivery.moreCredit() : CreditWindow.Grant.NONE;
     Subscribe message = fields.subscribe(state.streamId(), subscription, settings, broker, credit);
