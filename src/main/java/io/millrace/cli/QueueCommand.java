@@ -142,9 +142,8 @@ final class QueueCommand extends CommandGroup {
     if (deadLetters != null) {
       changes.put(OwnShareSettings.DEAD_LETTER_TOPIC.name(), deadLetters);
     }
-    if ((changes.isEmpty() && topics == null) || changes.containsValue("")) {
-      throw usageError(
-          "set needs NAME=VALUE or --dead-letter-topic, or --topic; to remove a value, use 'queue unset'");
+    if (changes.containsValue("")) {
+      throw usageError("set needs NAME=VALUE; to remove a value, use 'queue unset'");
     }
     // Checked first, so that a mistake leaves no topic behind.
     OwnGroupSettings.none().with(changes);
@@ -152,7 +151,7 @@ final class QueueCommand extends CommandGroup {
       if (deadLetters != null) {
         acceptDeadLetters(session.admin(), group, new TopicName(deadLetters));
       }
-      if (!changes.isEmpty()) {
+      if (!changes.isEmpty() || topics == null) {
         alter(session.admin(), group, changes);
       } else {
         Map<String, String> earlier = GroupSettingNotes.stored(session.admin(), group);

@@ -283,7 +283,7 @@ final class PartitionSender {
       return ClientExceptions.reason(failure);
     }
     return oldest != null && oldest.isSent() && loop.nanoTime() - oldest.sentNanos() >= lateNanos
-        ? "its leader does not answer"
+        ? "its leader does not answer, or a quota delays it"
         : null;
   }
 

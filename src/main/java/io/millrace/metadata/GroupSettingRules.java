@@ -1,5 +1,7 @@
 package io.millrace.metadata;
 
+import io.millrace.model.config.OwnShareSettings;
+
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
@@ -30,7 +32,7 @@ final class GroupSettingRules {
     SettingValues now = state.cluster().group(groupId).settings();
     Map<String, String> changes;
     try {
-      changes = now.effective(requested);
+      changes = now.effective(OwnShareSettings.completed(now, requested));
       if (!changes.isEmpty()) {
         OwnGroupSettings.checkReadable(changes.keySet(), state.metadataVersion());
       }

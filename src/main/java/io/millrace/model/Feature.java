@@ -148,7 +148,9 @@ public enum Feature {
   /** Groups store their first deliveries, and tell a replaced topic from one that they awaited. */
   FIRST_DELIVERIES(15),
   /** The first write with a message id gives its topic a window, which does not block a split. */
-  AUTOMATIC_ID_WINDOW(15);
+  AUTOMATIC_ID_WINDOW(15),
+  /** A queue lists the settings that it has stored itself. */
+  AUTOMATIC_QUEUE_SETTINGS(15);
 
   private final int version;
 

@@ -578,7 +578,7 @@ public final class KeyIndex {
     if (latest != null) {
       AppendOutcome conflict = ConditionCheck.compare(condition, latest.version());
       // A batch that follows an uncommitted record is lost if that one is.
-      boolean isDecided = conflict == null || latest.offset() < partition.lastStableOffset();
+      boolean isDecided = conflict == null || latest.offset() < partition.highWatermark();
       return isDecided && !latest.isTransactional()
           ? conflict
           : behind("the key's record at offset " + latest.offset() + " is not decided yet");

@@ -464,13 +464,8 @@ final class SharePartition {
     meters.add(Event.INVALID_DUE_TIME, 1);
     obstacles.note(
         ShareObstacle.INVALID_DUE_TIME,
-        "at offset %s, %s; the record %s"
-            .formatted(
-                offset,
-                DeadLetterCause.INVALID_DUE_TIME.sentence(),
-                config.deadLetterTopic().isPresent()
-                    ? "is a dead letter"
-                    : "is delivered without a delay"));
+        "at offset %s, %s; the record is a dead letter"
+            .formatted(offset, DeadLetterCause.INVALID_DUE_TIME.sentence()));
   }
 
   /**

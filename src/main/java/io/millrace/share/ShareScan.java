@@ -267,17 +267,10 @@ final class ShareScan {
     }
     backlog.extendTo(offset + 1);
     ShareConfig config = partition.config();
-    long dueMs =
-        config.schedules()
-                && run.deliveryCount() == 0
-                && !partition.letters().wasRedelivered(offset)
-            ? record.dueMs()
-            : 0;
-    if (dueMs == ScannedRecord.INVALID_DUE) {
-      partition.onInvalidDueTime(offset);
-    }
+    long dueMs = config.schedules() && run.deliveryCount() == 0 ? record.dueMs() : 0;
     KeyOrder keys = backlog.keys();
-    if (dueMs == ScannedRecord.INVALID_DUE && config.deadLetterTopic().isPresent()) {
+    if (dueMs == ScannedRecord.INVALID_DUE && !partition.letters().wasRedelivered(offset)) {
+      partition.onInvalidDueTime(offset);
       partition.giveUp(run, DeadLetterCause.INVALID_DUE_TIME);
     } else if (dueMs > 0 && dueMs > time.wallClockMs()) {
       if (record.expiresBeforeDue(log.retentionMs(), time.wallClockMs())) {

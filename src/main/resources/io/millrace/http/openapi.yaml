@@ -797,7 +797,7 @@ paths:
                   topics: {type: array, items: {$ref: '#/components/schemas/TopicResults'}}
                   duplicate: {type: boolean, description: Whether an earlier request already committed this transaction. If so there are no results.}
                   lastCommitId: {type: string}
-                  idempotencyChecked: {type: boolean, description: Only with Idempotency-Key. Always false.}
+                  idempotencyChecked: {type: boolean, description: "Only with Idempotency-Key, which is refused without a commitId. Always false."}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/transactions/open:

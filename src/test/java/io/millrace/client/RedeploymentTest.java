@@ -67,7 +67,10 @@ class RedeploymentTest {
   private WeakReference<ClassLoader> deploy(String address) throws Exception {
     List<URL> path = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-      path.add(Path.of(entry).toUri().toURL());
+      // Unloading a second copy of this library would unregister the methods of the first.
+      if (!entry.contains("netty-transport-native-epoll")) {
+        path.add(Path.of(entry).toUri().toURL());
+      }
     }
     ClassLoader ofContainer = Thread.currentThread().getContextClassLoader();
     try (var loader =

@@ -71,6 +71,8 @@ class CommittedLookupTest {
     assertThat(offsets(ask("held"))).containsExactly(1L);
     assertThat(offsets(ask("old"))).containsExactly(0L);
     assertThat(offsets(ask("absent"))).containsExactly(-1L);
+    assertThat(replica.appendIf(-1, TestBatches.keyed("new=2")).error())
+        .isEqualTo(ErrorCode.APPEND_CONDITION_FAILED);
   }
 
   @Test

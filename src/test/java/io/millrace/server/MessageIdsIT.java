@@ -119,6 +119,21 @@ final class MessageIdsIT {
   }
 
   @Test
+  void shouldRefuseATransactionThatReliesOnItsKey() throws Exception {
+    // given
+    create("atomic", 1);
+    String body = "{\"topics\":[{\"topic\":\"atomic\",\"records\":[{\"value\":\"v\"}]}]}";
+
+    // when
+    var refused = Http.send(http.request("POST", "/v1/transactions", body).header("Idempotency-Key", "a"));
+
+    // then
+    assertThat(refused.statusCode()).isEqualTo(400);
+    assertThat(refused.body()).contains("commitId");
+    assertThat(stored("atomic")).isZero();
+  }
+
+  @Test
   void shouldSayThatATopicWithAWindowOfZeroChecksNothing() throws Exception {
     // given
     create("plain", 1, "message.id.window.ms", "0");

@@ -96,7 +96,7 @@ class QueueDefaultsIT {
       // then
       assertThat(worker.poll(Await.LIMIT)).map(QueueRecord::valueText).containsExactly("now");
     }
-    assertThat(settings("first")).isEqualTo(OwnShareSettings.OF_NEW_QUEUES);
+    assertThat(settings("first")).containsAllEntriesOf(OwnShareSettings.OF_NEW_QUEUES);
     assertThat(broker.get("/v1/queues/first").encode())
         .contains("\"dead\":\"0\"", "\"delayed\":\"1\"")
         .doesNotContain("keeps records");
@@ -130,6 +130,7 @@ class QueueDefaultsIT {
       write(name, "history", 0);
     }
     configure("set", "share.auto.offset.reset", "latest");
+    configure("asked", "share.order", "key");
 
     // when
     worker("asked", Map.of("auto.offset.reset", "latest")).close();
@@ -168,6 +169,23 @@ class QueueDefaultsIT {
     // then
     assertThat(take("kafka")).containsExactly("scheduled");
     assertThat(settings("kafka")).isEmpty();
+  }
+
+  @Test
+  void shouldKeepAStartThatWasSetAfterItsDefault() throws Exception {
+    // given
+    create("chosen");
+    write("chosen", "history", 0);
+    configure("chosen", "share.order", "key");
+    configure("chosen", "share.auto.offset.reset", "earliest");
+
+    // when
+    worker("chosen", Map.of("auto.offset.reset", "latest")).close();
+
+    // then
+    assertThat(take("chosen")).containsExactly("history");
+    assertThat(broker.send("DELETE", "/v1/groups/chosen", "").statusCode()).isLessThan(300);
+    assertThat(settings("chosen")).containsOnlyKeys("share.order", "share.auto.offset.reset");
   }
 
   @Test

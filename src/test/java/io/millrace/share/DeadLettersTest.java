@@ -306,6 +306,25 @@ class DeadLettersTest {
   }
 
   @Test
+  void shouldRunNoJobEarlyWithoutADeadLetterTopic() {
+    // given
+    cluster.retentionMs = 10_000;
+    cluster.configure(Map.of("share.schedule.enable", "true"));
+    produce(1, new JobLog.Job(null, "" + (cluster.time.wallClockMs() + 60_000), 1));
+    produce(1, new JobLog.Job(null, "soon", 1));
+    assertThat(drain(ACCEPT)).isEmpty();
+
+    // when
+    cluster.retentionMs = -1;
+    assertThat(order(REDELIVER).purged()).isEqualTo(2);
+
+    // then
+    assertThat(drain(ACCEPT)).hasSize(1);
+    cluster.time.runMs(60_000);
+    assertThat(take()).containsExactly(new AcquiredRecords(0, 0, 1));
+  }
+
+  @Test
   void shouldForgetTheOldestLettersAtItsLimitAndSaySo() {
     // given
     int count = 60_000;

@@ -47,7 +47,8 @@ final class QueuesSection implements Section {
     names.addAll(admin.queues().list().await());
     Map<String, Object> all = new TreeMap<>();
     for (String name : names) {
-      Map<String, String> own = stored(admin, name);
+      Map<String, String> own = new TreeMap<>(stored(admin, name));
+      own.remove(OwnShareSettings.AUTOMATIC.name());
       if (!own.isEmpty()) {
         all.put(name, Map.of("settings", SettingChanges.exported(own)));
       }

@@ -26,6 +26,7 @@ record SettingChanges(Map<String, String> before, Map<String, String> changes) {
           TopicSettings.DEAD_LETTERS.name(),
           TopicSettings.QUEUE_RETENTION_MS.name(),
           LogSettings.QUEUE_AUTO_RETENTION_MS.name(),
+          OwnShareSettings.AUTOMATIC.name(),
           OwnShareSettings.AUTO_OFFSET_RESET.name(),
           OwnShareSettings.ISOLATION_LEVEL.name(),
           OwnShareSettings.SCHEDULE_ENABLE.name());

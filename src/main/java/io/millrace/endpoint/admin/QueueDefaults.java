@@ -1,5 +1,11 @@
 package io.millrace.endpoint.admin;
 
+import io.millrace.model.Feature;
+import io.millrace.model.config.SettingValues;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.OwnGroupSettings;
@@ -32,37 +38,54 @@ public final class QueueDefaults {
    * @param startsAtEnd whether the first worker has asked for the end, so that no start is stored
    */
   public Future<Void> beforeWorker(String group, boolean startsAtEnd) {
-    Map<String, String> missing = missing(group);
+    String start = OwnShareSettings.AUTO_OFFSET_RESET.name();
+    Map<String, String> changes = missing(group);
     if (startsAtEnd) {
-      missing.remove(OwnShareSettings.AUTO_OFFSET_RESET.name());
+      changes.remove(start);
+      if (automatic(group).contains(start)) {
+        changes.put(start, "");
+      }
     }
-    return unlessExisting(group, missing).compose(defaults -> store(group, defaults));
+    return unlessExisting(group, changes).compose(due -> store(group, marked(group, due)));
   }
 
-  /** These changes of a group's settings, with the defaults if the changes create a queue. */
+  /** These changes of a group's settings, with the defaults if they create a queue, as none do. */
   Future<Map<String, String>> withChanges(String group, Map<String, String> changes) {
-    boolean createsQueue =
-        changes.entrySet().stream()
-                .anyMatch(each -> !each.getValue().isEmpty() && isOfQueue(each.getKey()))
-            && !hasQueueSettings(services.image().group(group));
-    return unlessExisting(group, createsQueue ? missing(group) : Map.of())
+    boolean isOfQueue =
+        changes.isEmpty()
+            || changes.entrySet().stream()
+                .anyMatch(each -> !each.getValue().isEmpty() && isOfQueue(each.getKey()));
+    Map<String, String> missing =
+        isOfQueue && !hasQueueSettings(services.image().group(group)) ? missing(group) : new HashMap<>();
+    missing.keySet().removeAll(changes.keySet());
+    return unlessExisting(group, missing)
         .map(
             defaults -> {
-              Map<String, String> all = new HashMap<>(defaults);
+              Map<String, String> all = marked(group, defaults);
               all.putAll(changes);
               return all;
             });
   }
 
-  /** Removes the settings of a deleted queue if they are the defaults and nothing else. */
+  /** Removes the settings that a deleted queue had stored itself. */
   Future<Void> afterDeletion(String group) {
-    Map<String, String> own = services.image().group(group).settings().given();
-    Map<String, String> defaults = missing(new GroupImage(group, OwnGroupSettings.none()));
-    Map<String, String> withoutStart = new HashMap<>(defaults);
-    withoutStart.remove(OwnShareSettings.AUTO_OFFSET_RESET.name());
-    return own.equals(defaults) || own.equals(withoutStart)
-        ? store(group, own.keySet().stream().collect(Collectors.toMap(name -> name, name -> "")))
-        : Future.succeededFuture();
+    return store(group, automatic(group).stream().distinct().filter(OwnShareSettings.OF_NEW_QUEUES::containsKey).collect(Collectors.toMap(name -> name, name -> "")));
+  }
+
+  private List<String> automatic(String group) {
+    return services.image().group(group).settings().get(OwnShareSettings.AUTOMATIC);
+  }
+
+  /** These changes, with the mark that nobody has asked for their values. */
+  private Map<String, String> marked(String group, Map<String, String> changes) {
+    Map<String, String> all = new HashMap<>(changes);
+    if (!changes.isEmpty() && services.image().supports(Feature.AUTOMATIC_QUEUE_SETTINGS)) {
+      Set<String> names = new TreeSet<>(automatic(group));
+      names.addAll(changes.keySet());
+      names.removeIf(name -> "".equals(changes.get(name)));
+      all.put(OwnShareSettings.AUTOMATIC.name(), String.join(",", names));
+    }
+    return all;
   }
 
   static boolean hasQueueSettings(GroupImage group) {
@@ -74,11 +97,8 @@ public final class QueueDefaults {
   }
 
   private Map<String, String> missing(String group) {
-    return missing(services.image().group(group));
-  }
-
-  private Map<String, String> missing(GroupImage group) {
-    return OwnShareSettings.missingOfNewQueues(services.settings().ofGroup(group));
+    SettingValues inForce = services.settings().ofGroup(services.image().group(group));
+    return OwnShareSettings.missingOfNewQueues(inForce);
   }
 
   /** The defaults if no group has this name, and otherwise none. */

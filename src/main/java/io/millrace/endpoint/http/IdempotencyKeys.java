@@ -1,5 +1,7 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.protocol.stream.message.ProduceTransaction;
+
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -40,6 +42,14 @@ final class IdempotencyKeys {
       loop.services().journal().refusals().uncheckedIds().onWrite(topic.name().value());
     }
     return hasWindow;
+  }
+
+  /** Refuses a transaction that relies on the header, since only its commit id stops a repeat. */
+  static void requireCommitId(RoutingContext context, ProduceTransaction transaction) {
+    String commitId = transaction.getCommitId();
+    if (context.request().headers().contains(HEADER) && (commitId == null || commitId.isEmpty())) {
+      throw IgnoredInputs.refusal(HEADER, "in a transaction", "give it a transactionalId and a commitId");
+    }
   }
 
   /** The write with its request's key. It waits for all in-sync replicas, whatever its acks are. */

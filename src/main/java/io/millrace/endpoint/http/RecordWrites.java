@@ -1,5 +1,7 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.protocol.stream.message.ProduceTransaction;
+
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.SessionLoop;
@@ -202,7 +204,11 @@ final class RecordWrites {
         context,
         access,
         body.readableBytes(),
-        () -> write(context, access, transaction(body), body, reply -> answer(context, reply)));
+        () -> {
+          ProduceTransaction transaction = (ProduceTransaction) transaction(body);
+          IdempotencyKeys.requireCommitId(context, transaction);
+          write(context, access, transaction, body, reply -> answer(context, reply));
+        });
   }
 
   private SpecificRecord transaction(ByteBuf body) {

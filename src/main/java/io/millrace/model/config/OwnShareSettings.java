@@ -45,6 +45,10 @@ public final class OwnShareSettings {
               "Whether a dead letter includes the original record's key, value and headers, or"
                   + " only refers to it.");
 
+  public static final Setting<List<String>> AUTOMATIC =
+      Setting.list("share.automatic.settings", List.of())
+          .doc("The defaults that the queue has stored itself, and that nobody has set since.");
+
   /** A setting of Kafka that has no effect here. */
   public static final Setting<Integer> ASSIGNMENT_INTERVAL_MS =
       Setting.integer("share.assignment.interval.ms", 1_000, 0, 15_000)
@@ -79,6 +83,15 @@ public final class OwnShareSettings {
     Map<String, String> missing = new HashMap<>(OF_NEW_QUEUES);
     missing.keySet().removeAll(inForce.given().keySet());
     return missing;
+  }
+
+  /** The requested changes of a group's settings, after which those are not {@link #AUTOMATIC}. */
+  public static Map<String, String> completed(SettingValues now, Map<String, String> requested) {
+    Map<String, String> all = new HashMap<>(requested);
+    all.putIfAbsent(
+        AUTOMATIC.name(),
+        String.join(",", now.get(AUTOMATIC).stream().filter(name -> !requested.containsKey(name)).toList()));
+    return all;
   }
 
   private static <T> Setting<T> own(Setting<T> ofBroker) {

@@ -16,7 +16,7 @@ public enum DeadLetterCause {
 
   /** The sentence that replaces that of {@link #INVALID_DUE_TIME} if the header can be read. */
   public static final String DUE_TOO_LATE =
-      "the topic's retention ends before the time in the header deliver-at; raise queue.retention.ms, and requeue the job";
+      "the topic's retention ends before the time in the header deliver-at; raise queue.retention.ms, and redeliver the job";
 
   private final int id;
   private final String sentence;

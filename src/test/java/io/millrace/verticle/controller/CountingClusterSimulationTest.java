@@ -46,7 +46,7 @@ class CountingClusterSimulationTest {
           new Mutant(
               "a conflict names a record that may be lost",
               INDEX,
-              "latest.offset() < partition.lastStableOffset()",
+              "latest.offset() < partition.highWatermark()",
               "true"),
           new Mutant(
               "the index reads open transactions",
