@@ -1,7 +1,5 @@
 package io.millrace.metadata;
 
-import io.millrace.model.config.OwnShareSettings;
-
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
@@ -9,6 +7,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.GroupSettings;
 import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.NodeSettings;

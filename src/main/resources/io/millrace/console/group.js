@@ -24,7 +24,7 @@ export default function Group({name, tab = 'partitions', query}) {
   const topics = [...new Set(g.partitions.map((p) => p.topic))];
   return html`
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div><p class="actions"><button disabled=${topics.length === 0} onClick=${() => setMove(true)}>Reset offsets…</button><button disabled=${g.members.length > 0} title=${g.members.length ? 'Stop its consumers first' : undefined} onClick=${() => setRemove(true)}>Delete…</button></p></div>
-    <${Facts} facts=${[['Type', isQueue ? 'queue' : undefined], ['State', stateOf(g, problem)], ['Time lag', duration(g.behindMs)], [isQueue ? 'Unfinished' : 'Lag', short(g.lag)], ['Blocked by a transaction', g.behindTransaction && short(g.behindTransaction)], ['Members', count(g.members.length)], ['Topics', topics.length ? topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t} />`) : undefined]]} />
+    <${Facts} facts=${[['Type', isQueue ? 'queue' : undefined], ['State', stateOf(g, problem)], ['Time lag', duration(g.behindMs)], [isQueue ? 'Unfinished' : 'Lag', short(g.lag)], ['In partitions without an offset', g.withoutPosition > 0 ? short(g.withoutPosition) : undefined], ['Blocked by a transaction', g.behindTransaction && short(g.behindTransaction)], ['Members', count(g.members.length)], ['Topics', topics.length ? topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t} />`) : undefined]]} />
     <${Failed} error=${error} again=${again} />
     ${problem && html`<section class="because" aria-label="Cause of the lag"><${Why} problem=${problem} /></section>`}
     <${Chart} title="Time lag" of="group:${name}" format=${(s) => duration(s * 1000)} steps=${[0.1, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400, 43200, 86400]} height=${120} />
@@ -33,7 +33,7 @@ export default function Group({name, tab = 'partitions', query}) {
     ${skip && html`<${OnDemand} file="skip" group=${g} ...${skip} close=${() => { setSkip(null); again(); why.again(); }} />`}
     ${move && html`<${Move} name=${name} topics=${topics} members=${g.members.length} close=${() => { setMove(false); again(); }} />`}
     ${remove && html`<${Confirm} title="Delete the group" name=${name} label="Delete the group" close=${() => setRemove(false)} run=${async () => { await request('DELETE', groupPath(name)); say(`${name} is deleted.`); location.hash = '#/groups'; }}>
-      <p><strong>This deletes its ${plural(g.partitions.length, 'committed offset')}.</strong> Consumers with this group id then start at the earliest or latest offset. No records are deleted, and the group's settings stay.</p><//>`}`;
+      <p><strong>This deletes its ${plural(g.partitions.filter((p) => (p.position ?? null) !== null).length, 'committed offset')}.</strong> Consumers with this group id then start at the earliest or latest offset. No records are deleted, and the group's settings stay.</p><//>`}`;
 }
 
 /**

@@ -1,5 +1,5 @@
 // The nodes: who is away, full, or being drained.
-import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, Table, Text, Warn, say, sayFailed} from './ui.js';
+import {html, useState, useAnswer, usePlan, Awaited, Dialog, Failed, Missing, Table, Text, Warn, say, sayFailed} from './ui.js';
 import {request} from './api.js';
 import {Events} from './events.js';
 import Memory from './memory.js';
@@ -11,6 +11,9 @@ const PERCENT_FULL = 0.85;
 const drainPath = (node) => `v1/cluster/brokers/${node}/drain`;
 /** @param {number} node */
 const forgetPath = (node) => `v1/cluster/brokers/${node}/forget`;
+
+/** @param {{warnings: string[], voters: number}} report */
+const lossesOf = ({warnings, voters}) => [warnings, voters];
 
 /**
  * The losses of safety that the server expects of a node's removal.
@@ -24,34 +27,32 @@ const Consequences = ({report}) => report && (report.warnings.length ? report.wa
  * @param {{node: {nodeId: number}, close: () => void}} props
  */
 function Forget({node, close}) {
-  const {answer: report, error: refusal} = useAnswer(forgetPath(node.nodeId));
-  const {submit, error} = useSubmit(async () => {
+  const {plan: report, submit, error} = usePlan('forget', () => request('GET', forgetPath(node.nodeId)), async () => {
     await request('POST', forgetPath(node.nodeId));
     say(`Node ${node.nodeId} is forgotten.`);
     close();
-  });
+  }, lossesOf);
   return html`<${Dialog} title=${`Forget node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
     <p>This removes the node from the cluster. If it is started again, it joins as a new member.</p>
-    <${Consequences} report=${report} /><${Failed} error=${error || refusal} />
+    <${Consequences} report=${report} /><${Failed} error=${error} />
     <p class="actions"><button class="main danger" disabled=${!report}>Forget node ${node.nodeId}</button></p></form><//>`;
 }
 
 /** Says what moving a node's replicas away would mean, then does it. */
 function Drain({node, hasPlans, close}) {
-  const {answer: report, error: refusal} = useAnswer(drainPath(node.nodeId));
   const {answer: plan, error: noPlan} = useAnswer(hasPlans && `v1/cluster/plan?action=drain&node=${node.nodeId}`);
-  const {submit, error} = useSubmit(async () => {
+  const {plan: report, submit, error} = usePlan('drain', () => request('GET', drainPath(node.nodeId)), async () => {
     await request('POST', drainPath(node.nodeId));
     say(`Node ${node.nodeId} is being drained.`);
     close();
-  });
+  }, lossesOf);
   return html`<${Dialog} title=${`Drain node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
     <p>Leadership of its ${plural(node.leads, 'partition')} would move immediately. It would give up its ${plural(node.replicas, 'replica')}${node.recordsBytes !== undefined && `, ${bytes(node.recordsBytes)}`}. It can be decommissioned once it has none.</p>
     ${node.clients > 0 && html`<p>It has ${plural(node.clients, 'client')}, of which ${count(node.clients - node.followingClients)} cannot follow without a proxy or a second configured address.</p>`}
     <${Consequences} report=${report} />
     ${report && plan && html`<${Plan} plan=${plan} />`}
     ${!hasPlans && html`<p class="note">Disk space is not checked until all nodes are upgraded. Make sure that the data fits on the other nodes.</p>`}
-    <${Failed} error=${error || refusal || noPlan} />
+    <${Failed} error=${error || noPlan} />
     <p class="actions"><button class="main ${report?.warnings.length || plan?.blocked ? 'danger' : ''}" disabled=${!report}>Drain node ${node.nodeId}</button></p></form><//>`;
 }
 

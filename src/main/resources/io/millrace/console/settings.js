@@ -25,11 +25,11 @@ export function Settings({topic, groups, again}) {
       <button class="quiet" aria-label="Change ${s.name}" onClick=${() => setChange(s)}>Change…</button></div>`)}</section>`)}
       <section><h2>Records and topic</h2>
         <div class="setting act"><p>Keeps ${plural(topic.replicationFactor, 'replica')} of each partition.</p><button onClick=${() => setReplicate(true)}>Change the replication factor…</button></div>
-        ${!topic.mirror && html`<div class="setting act"><p>Doubles the partitions while the topic is in use.</p>
+        ${!topic.mirror && !topic.internal && html`<div class="setting act"><p>Doubles the partitions while the topic is in use.</p>
           <button onClick=${() => setSplit(true)}>Split the topic…</button></div>`}
         <div class="setting act"><p>Copies its deleted and current records into a new topic.</p><button onClick=${() => setRestore(true)}>Restore deleted records…</button></div>
-        ${!topic.mirror && html`<div class="setting act"><p>Deletes all records. The topic, its settings and its groups stay.</p><button onClick=${() => setRemove('records')}>Empty the topic…</button></div>`}
-        <div class="setting act"><p>Deletes the topic with its records.</p><button onClick=${() => setRemove('topic')}>Delete the topic…</button></div></section></div>
+        ${!topic.mirror && !topic.internal && html`<div class="setting act"><p>Deletes all records. The topic, its settings and its groups stay.</p><button onClick=${() => setRemove('records')}>Empty the topic…</button></div>`}
+        ${!topic.internal && html`<div class="setting act"><p>Deletes the topic with its records.</p><button onClick=${() => setRemove('topic')}>Delete the topic…</button></div>`}</section></div>
     ${remove && html`<${Remove} topic=${topic} groups=${groups} what=${remove} close=${() => setRemove(null)} />`}
     ${restore && html`<${OnDemand} file="restore" topic=${topic.name} close=${() => setRestore(false)} />`}
     ${split && html`<${OnDemand} file="split" topic=${topic.name} close=${() => { setSplit(false); again(); }} />`}

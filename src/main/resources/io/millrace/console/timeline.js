@@ -111,7 +111,7 @@ function keyOf(keyBase64) {
 }
 
 /** @param {{topic: Json, keyBase64: string, isErased: (row: Json) => boolean, erase?: (what: Json) => void}} props */
-export function Timeline({topic: {name, keyHistory}, keyBase64, isErased, erase}) {
+export function Timeline({topic: {name, keyHistory, compact}, keyBase64, isErased, erase}) {
   const [state, setState] = useState(LOADING);
   const reader = useRef();
   useEffect(() => {
@@ -127,6 +127,7 @@ export function Timeline({topic: {name, keyHistory}, keyBase64, isErased, erase}
     <div class="status-line"><span role="status">${status}</span>
       ${erase && rows.length > 0 && html`<button class="quiet" onClick=${() => erase({target: keyOf(keyBase64), keyLine: key})}>Erase this key…</button>`}<a href=${topicAddress(name)}>All keys</a></div>
     <${Failed} error=${error} />
+    ${compact && html`<p class="note">This topic is compacted, so the earlier records of a key may be gone.</p>`}
     ${keyHistory === false && html`<p class="soft">This topic has no key history index, so the timeline scans it. Set key.history.enable to make it fast.</p>`}
     ${pages.flatMap((page) => page.gaps).map((gap) => html`<p class="note">Partition ${gap.partition} could not be searched from offset ${gap.fromOffset} to ${gap.toOffset} (${gap.cause}).</p>`)}
     <table class="records"><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th>Value</th><th class="num size p3">Size</th></tr></thead>

@@ -1,10 +1,10 @@
 package io.millrace.architecture;
 
-import io.vertx.core.net.PemKeyCertOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
+import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,7 +111,8 @@ class VertxInternalsTest {
   @Test
   void shouldNameOnlyClassesThatExist() throws IOException {
     // given
-    Set<String> known = new TreeSet<>(Set.of(PemKeyCertOptions.class.getSimpleName(), "VertxEventLoopGroup"));
+    Set<String> known =
+        new TreeSet<>(Set.of(PemKeyCertOptions.class.getSimpleName(), "VertxEventLoopGroup"));
     rowsBelow("## Internal types").forEach(row -> known.addAll(codeIn(row.get(0))));
     SourceFile.below(Path.of("src"))
         .forEach(source -> known.add(source.getFileName().toString().replace(".java", "")));

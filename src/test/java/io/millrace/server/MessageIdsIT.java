@@ -125,7 +125,8 @@ final class MessageIdsIT {
     String body = "{\"topics\":[{\"topic\":\"atomic\",\"records\":[{\"value\":\"v\"}]}]}";
 
     // when
-    var refused = Http.send(http.request("POST", "/v1/transactions", body).header("Idempotency-Key", "a"));
+    var refused =
+        Http.send(http.request("POST", "/v1/transactions", body).header("Idempotency-Key", "a"));
 
     // then
     assertThat(refused.statusCode()).isEqualTo(400);

@@ -1,21 +1,19 @@
 package io.millrace.endpoint.admin;
 
-import io.millrace.model.Feature;
-import io.millrace.model.config.SettingValues;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
-import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.OwnShareSettings;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.image.GroupImage;
 import io.vertx.core.Future;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -56,7 +54,9 @@ public final class QueueDefaults {
             || changes.entrySet().stream()
                 .anyMatch(each -> !each.getValue().isEmpty() && isOfQueue(each.getKey()));
     Map<String, String> missing =
-        isOfQueue && !hasQueueSettings(services.image().group(group)) ? missing(group) : new HashMap<>();
+        isOfQueue && !hasQueueSettings(services.image().group(group))
+            ? missing(group)
+            : new HashMap<>();
     missing.keySet().removeAll(changes.keySet());
     return unlessExisting(group, missing)
         .map(
@@ -69,7 +69,12 @@ public final class QueueDefaults {
 
   /** Removes the settings that a deleted queue had stored itself. */
   Future<Void> afterDeletion(String group) {
-    return store(group, automatic(group).stream().distinct().filter(OwnShareSettings.OF_NEW_QUEUES::containsKey).collect(Collectors.toMap(name -> name, name -> "")));
+    return store(
+        group,
+        automatic(group).stream()
+            .distinct()
+            .filter(OwnShareSettings.OF_NEW_QUEUES::containsKey)
+            .collect(Collectors.toMap(name -> name, name -> "")));
   }
 
   private List<String> automatic(String group) {

@@ -1,7 +1,5 @@
 package io.millrace.endpoint.http;
 
-import io.millrace.protocol.stream.message.ProduceTransaction;
-
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -9,6 +7,7 @@ import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
@@ -48,7 +47,8 @@ final class IdempotencyKeys {
   static void requireCommitId(RoutingContext context, ProduceTransaction transaction) {
     String commitId = transaction.getCommitId();
     if (context.request().headers().contains(HEADER) && (commitId == null || commitId.isEmpty())) {
-      throw IgnoredInputs.refusal(HEADER, "in a transaction", "give it a transactionalId and a commitId");
+      throw IgnoredInputs.refusal(
+          HEADER, "in a transaction", "give it a transactionalId and a commitId");
     }
   }
 

@@ -1,7 +1,5 @@
 package io.millrace.endpoint.http;
 
-import io.millrace.protocol.stream.message.ProduceTransaction;
-
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.SessionLoop;
@@ -19,6 +17,7 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Handler;

@@ -30,7 +30,10 @@ import org.apache.kafka.common.requests.DescribeShareGroupOffsetsResponse;
  */
 final class SourceQueues {
   private static final List<String> SETTINGS =
-      Setting.constantsOf(OwnShareSettings.class).stream().filter(each -> each != OwnShareSettings.AUTOMATIC).map(Setting::name).toList();
+      Setting.constantsOf(OwnShareSettings.class).stream()
+          .filter(each -> each != OwnShareSettings.AUTOMATIC)
+          .map(Setting::name)
+          .toList();
 
   private final SourceNetwork network;
   private final Predicate<String> wanted;

@@ -129,7 +129,8 @@ public final class OwnGroupSettings {
             || names.contains(CONSUMER_ASSIGNOR_OFFLOAD_ENABLE.name());
     boolean isOfQueue = OwnShareSettings.ALL.stream().map(Setting::name).anyMatch(names::contains);
     if (!(hasLaterHint ? Feature.SETTING_HINTS : Feature.GROUP_SETTINGS).isIn(metadataVersion)
-        || (names.contains(OwnShareSettings.AUTOMATIC.name()) && !Feature.AUTOMATIC_QUEUE_SETTINGS.isIn(metadataVersion))
+        || (names.contains(OwnShareSettings.AUTOMATIC.name())
+            && !Feature.AUTOMATIC_QUEUE_SETTINGS.isIn(metadataVersion))
         || (isOfQueue && !Feature.QUEUES.isIn(metadataVersion))) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,

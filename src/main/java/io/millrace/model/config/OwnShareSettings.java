@@ -90,7 +90,9 @@ public final class OwnShareSettings {
     Map<String, String> all = new HashMap<>(requested);
     all.putIfAbsent(
         AUTOMATIC.name(),
-        String.join(",", now.get(AUTOMATIC).stream().filter(name -> !requested.containsKey(name)).toList()));
+        String.join(
+            ",",
+            now.get(AUTOMATIC).stream().filter(name -> !requested.containsKey(name)).toList()));
     return all;
   }
 
