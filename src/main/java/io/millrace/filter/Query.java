@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -411,9 +410,9 @@ public final class Query {
   }
 
   /**
-   * The same, perhaps for a table that is filtered by value.
+   * The same, perhaps with another result than the matches.
    *
-   * @param rows those that the table has, to get its {@link RowChanges}; null to get the matches
+   * @param output such as the {@link RowChanges} of a table; null to get the matches
    */
   public Filtered scan(
       StoredRecords records,
@@ -421,8 +420,7 @@ public final class Query {
       long endOffset,
       long maxRecords,
       int maxBytes,
-      @Nullable Set<String> rows) {
-    RowChanges changes = rows == null ? null : new RowChanges(this, rows);
+      @Nullable ScanOutput output) {
     long fromOffset = records.nextOffset();
     long undecodable = 0;
     try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 1_024)) {
@@ -431,8 +429,8 @@ public final class Query {
           return Filtered.of(batch, fromOffset, records.current().offset(), undecodable, -1);
         }
         RecordFields record = fieldsOf(records.current(), decoder);
-        if (changes != null) {
-          changes.appendTo(batch, record, matches(record));
+        if (output != null) {
+          output.appendTo(batch, records.current(), record, matches(record));
         } else if (matches(record)) {
           appendTo(batch, record);
         }

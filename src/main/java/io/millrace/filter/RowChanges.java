@@ -2,6 +2,7 @@ package io.millrace.filter;
 
 import io.millrace.model.Buffers;
 import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -15,7 +16,7 @@ import java.util.Set;
  *
  * <p>Threading: one thread at a time.
  */
-public final class RowChanges {
+public final class RowChanges implements ScanOutput {
   private final Query query;
   private final Set<String> before;
   private final Map<String, Boolean> isRowNow = new HashMap<>();
@@ -35,6 +36,12 @@ public final class RowChanges {
   public static String rowOf(ByteBuffer key) {
     byte[] bytes = Buffers.toArray(key);
     return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  @Override
+  public void appendTo(
+      RecordBatchBuilder batch, RecordReader stored, RecordFields record, boolean matches) {
+    appendTo(batch, record, matches);
   }
 
   /** Adds the change that the next record makes to a batch, if it makes one. */

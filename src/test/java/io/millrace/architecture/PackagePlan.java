@@ -369,7 +369,7 @@ final class PackagePlan {
               "filter"),
           sessionPart(
               "endpoint.session.search",
-              "lookups by key, a key's history, rows, and the last records",
+              "lookups by key, a key's history, rows, the last records, and searches by text",
               "endpoint.session.cursor",
               "diagnosis",
               "filter"),

@@ -1,17 +1,15 @@
 package io.millrace.endpoint.http;
 
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.PartitionClient;
 import io.millrace.endpoint.HttpPeer;
 import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.model.TimeSource;
+import io.millrace.endpoint.session.search.RecordSearch;
+import io.millrace.endpoint.session.search.SearchQuery;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.quota.QuotaKey;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.ext.web.RoutingContext;
 
 /**
@@ -20,24 +18,12 @@ import io.vertx.ext.web.RoutingContext;
  * <p>Threading: one event loop.
  */
 final class RecordSearches {
-  private final PartitionClient partitions;
-  private final MetadataClient metadata;
   private final SessionLoop sessions;
-  private final TimeSource time;
   private final OutgoingMemory memory;
   private final SearchSlots slots;
 
-  RecordSearches(
-      PartitionClient partitions,
-      MetadataClient metadata,
-      SessionLoop sessions,
-      TimeSource time,
-      OutgoingMemory memory,
-      SearchSlots slots) {
-    this.partitions = partitions;
-    this.metadata = metadata;
+  RecordSearches(SessionLoop sessions, OutgoingMemory memory, SearchSlots slots) {
     this.sessions = sessions;
-    this.time = time;
     this.memory = memory;
     this.slots = slots;
   }
@@ -48,7 +34,7 @@ final class RecordSearches {
         context,
         access,
         sessions,
-        version -> respond(context, access, SearchQuery.of(context, access, version)));
+        version -> respond(context, access, SearchParameters.parse(context, access, version)));
   }
 
   private void respond(RoutingContext context, ClientAccess access, SearchQuery query) {
@@ -59,19 +45,7 @@ final class RecordSearches {
 
   private void search(
       RoutingContext context, ClientAccess access, SearchQuery query, String client) {
-    Future.succeededFuture()
-        .compose(
-            begun ->
-                new RecordSearch(
-                        query,
-                        access,
-                        partitions,
-                        sessions,
-                        context.vertx(),
-                        metadata.image(),
-                        time,
-                        () -> !context.response().closed())
-                    .run())
+    RecordSearch.page(sessions, access, query, () -> !context.response().closed())
         .onComplete(done -> slots.end(client))
         .map(
             json -> {

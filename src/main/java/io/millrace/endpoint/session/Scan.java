@@ -2,9 +2,10 @@ package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.filter.Query;
+import io.millrace.filter.ScanOutput;
 import io.millrace.model.TopicName;
 import io.millrace.record.RecordSlice;
-import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param records those that the client's isolation level shows
  * @param endOffset behind the last offset that is looked at
  * @param maxBytes of the result; the record that reaches it is the last one
- * @param rows of a table that is filtered by value, unchanged during the scan; otherwise null
+ * @param output returns the maker of the result for each attempt; null if that is the matches
  */
 public record Scan(
     Query query,
@@ -24,7 +25,7 @@ public record Scan(
     long endOffset,
     long maxRecords,
     int maxBytes,
-    @Nullable Set<String> rows) {
+    @Nullable Supplier<ScanOutput> output) {
   /** The size of a block. */
   public static final int BLOCK_BYTES = 256 << 10;
 

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.filter.Filtered;
+import io.millrace.filter.ScanOutput;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.memory.WorkMemory;
@@ -14,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +99,9 @@ public final class Scans {
 
   /** The same for the uncompressed result of an index. A short scan is made without a worker. */
   public Future<Filtered> scanIndexed(Scan scan) {
-    if (scan.records().sizeBytes() > MAX_INLINE_BYTES || !scan.query().readsOnlyStoredKeys()) {
+    if (scan.records().sizeBytes() > MAX_INLINE_BYTES
+        || scan.output() != null
+        || !scan.query().readsOnlyStoredKeys()) {
       return scan(scan);
     }
     return Future.succeededFuture(scan)
@@ -154,6 +158,7 @@ public final class Scans {
 
   private Timed run(Scan scan, ScanMemory memory, ContentDecoder decoder) {
     long beganNanos = loop.nowNanos();
+    Supplier<ScanOutput> output = scan.output();
     try (StoredRecords records = memory.open(scan.records(), scan.fromOffset())) {
       Filtered filtered =
           scan.query()
@@ -163,7 +168,7 @@ public final class Scans {
                   scan.endOffset(),
                   scan.maxRecords(),
                   scan.maxBytes(),
-                  scan.rows());
+                  output == null ? null : output.get());
       return new Timed(filtered, loop.nowNanos() - beganNanos);
     } catch (IOException e) {
       throw new StreamException(ErrorCode.STORAGE_ERROR, "the records could not be read", e);

@@ -224,7 +224,7 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
     return parsed.future();
   }
 
-  private ClientAccess access() {
+  public ClientAccess access() {
     return loop.access()
         .of(
             Identity.of(Principal.ANONYMOUS),

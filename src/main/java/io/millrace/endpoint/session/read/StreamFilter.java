@@ -15,6 +15,7 @@ import io.millrace.endpoint.session.tail.SharedFilters;
 import io.millrace.endpoint.session.tail.TailClient;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
+import io.millrace.filter.RowChanges;
 import io.millrace.model.keys.KeyHint;
 import io.millrace.record.IndexedRead;
 import io.millrace.record.ReadResult;
@@ -159,7 +160,7 @@ final class StreamFilter {
             table == null ? passEnd : table.endOffset(),
             maxRecords(cursor),
             (int) Math.min(Scan.BLOCK_BYTES, stream.credit().bytes()),
-            shown);
+            shown == null ? null : () -> new RowChanges(query, shown));
     return loop.scans()
         .scan(scan, memory)
         .compose(

@@ -47,6 +47,12 @@ final class SearchedPartition {
    */
   int leaderEpoch = Integer.MAX_VALUE;
 
+  /** The form of the next block's matches; null for whole records. */
+  @Nullable Excerpts excerpts;
+
+  /** Whether the last block has left out records that its scans had looked at. */
+  boolean isShortened;
+
   private final int maxBytes;
 
   /** In the order of their offsets. */
@@ -56,6 +62,7 @@ final class SearchedPartition {
   private long fromOffset;
   private long endOffset;
   private long blockOffsets = FIRST_BLOCK_OFFSETS;
+  private boolean findsAll;
 
   /**
    * @param maxBytes the most that it holds in findings, unless one is larger
@@ -73,6 +80,12 @@ final class SearchedPartition {
     this.endOffset = endOffset;
     this.isBackward = isBackward;
     this.maxBytes = maxBytes;
+  }
+
+  /** Notes that every record matches, so that the first read needs only the wanted ones. */
+  void expectAllToMatch() {
+    findsAll = true;
+    blockOffsets = wanted;
   }
 
   boolean needsRead() {
@@ -144,7 +157,8 @@ final class SearchedPartition {
 
   /** The block of a read from {@link #readOffset}; null if the guess was too early. */
   @Nullable Block blockOf(RecordSlice read) {
-    long first = Math.min(readOffset(), read.baseOffset());
+    long asked = readOffset();
+    long first = Math.min(asked, read.baseOffset());
     double offsetsPerByte = (double) (read.nextOffset() - first) / read.sizeBytes();
     blockOffsets =
         (long) Math.max(1, Math.min(MAX_BLOCK_OFFSETS, 0.75 * Scan.BLOCK_BYTES * offsetsPerByte));
@@ -153,7 +167,7 @@ final class SearchedPartition {
       return null;
     }
     scannedBytes += read.sizeBytes();
-    return new Block(first, read.nextOffset());
+    return new Block(findsAll ? asked : first, read.nextOffset());
   }
 
   /** The block of a read through the key history index, which needs no guess. */
@@ -173,6 +187,7 @@ final class SearchedPartition {
       this.first = Math.max(fromOffset, firstOffset);
       this.scanned = first;
       this.end = Math.min(endOffset, nextOffset);
+      isShortened = false;
     }
 
     boolean isScanned() {
@@ -180,6 +195,7 @@ final class SearchedPartition {
     }
 
     Scan nextScan(Query query, ClientAccess access, RecordSlice records) {
+      Excerpts output = excerpts;
       return new Scan(
           query,
           access,
@@ -189,7 +205,7 @@ final class SearchedPartition {
           end,
           isBackward ? Long.MAX_VALUE : wanted + 1,
           4 * Scan.BLOCK_BYTES,
-          null);
+          output == null ? null : () -> output);
     }
 
     void onScanned(Filtered filtered) {
@@ -217,6 +233,7 @@ final class SearchedPartition {
         found.clear();
         sizeBytes = 0;
         first = end;
+        isShortened = true;
       } else {
         end = nextOffset;
         add(new Finding.Missing(id.partition(), scanned, nextOffset, GapCause.DAMAGED));
@@ -231,6 +248,7 @@ final class SearchedPartition {
       while (found.size() > 1 && (found.size() > wanted || sizeBytes > maxBytes)) {
         Finding dropped = isBackward ? found.removeFirst() : found.removeLast();
         sizeBytes -= dropped.sizeBytes();
+        isShortened = true;
         if (isBackward) {
           first = dropped.nextOffset();
         } else {

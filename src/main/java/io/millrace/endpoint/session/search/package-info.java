@@ -1,6 +1,6 @@
 /**
- * The searches that end with an answer: a key's latest record, its history, a table's rows, and the
- * last records of a partition.
+ * The searches that end with an answer: a key's latest record, its history, a table's rows, the
+ * last records of a partition, and the records of a topic by time and text.
  *
  * <p>Threading: the event loop of the client.
  */

@@ -4,7 +4,8 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
 import io.millrace.endpoint.session.ReaderVersions;
-import io.millrace.filter.Query;
+import io.millrace.endpoint.session.search.SearchQuery;
+import io.millrace.endpoint.session.search.SearchText;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -20,46 +21,19 @@ import java.util.Map;
 /**
  * The parameters of a search: {@code
  * ?from=newest&match=&partition=&limit=50&next=&decode=none&where=&select=}.
- *
- * @param isBackward whether it goes from the newest record to the oldest
- * @param fromTimestampMs where it begins, or one of the values of {@link OffsetsRequest}
- * @param fromOffset where it begins in each partition, unless it begins by time; 0 then
- * @param positions where it goes on, in partitions in which it has begun
  */
-record SearchQuery(
-    TopicImage topic,
-    List<PartitionId> partitions,
-    boolean isBackward,
-    long fromTimestampMs,
-    long fromOffset,
-    SearchText match,
-    int limit,
-    Map<PartitionId, ResumeToken.Position> positions,
-    boolean decodesSchemas,
-    int schemaVersion,
-    Query filter) {
+final class SearchParameters {
   private static final int DEFAULT_LIMIT = 50;
   private static final int MAX_LIMIT = 1_000;
   private static final String TIMESTAMP = "timestamp:";
   private static final String OFFSET = "offset:";
 
-  /**
-   * The order of a record with this timestamp among those of all partitions: the smaller, the
-   * sooner the search meets it. The order of an order is the timestamp again.
-   */
-  long order(long timestampMs) {
-    return isBackward ? -timestampMs : timestampMs;
-  }
-
-  /** Whether every record is a hit. */
-  boolean findsAll() {
-    return match.isEmpty() && filter.isEverything();
-  }
+  private SearchParameters() {}
 
   /**
    * @throws StreamException if a parameter is invalid, or there is no such topic or partition
    */
-  static SearchQuery of(RoutingContext context, ClientAccess access, int schemaVersion) {
+  static SearchQuery parse(RoutingContext context, ClientAccess access, int schemaVersion) {
     HttpServerRequest request = context.request();
     TopicImage topic = TopicRoutes.topic(context, Operation.READ, access);
     String from = request.getParam("from", "newest");
