@@ -19,6 +19,7 @@ import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.endpoint.http.HttpServices;
+import io.millrace.endpoint.http.ManualFiles;
 import io.millrace.endpoint.http.ReadinessProbe;
 import io.millrace.endpoint.http.SearchSlots;
 import io.millrace.endpoint.kafka.FetchSessionSlots;
@@ -103,6 +104,7 @@ final class Endpoints {
   private final FetchSessionSlots fetchSessions;
   private final NodeShareSessions shareSessions;
   private final SearchSlots searches = new SearchSlots();
+  private final ManualFiles manual = new ManualFiles();
   private final MemberClaims claims = new MemberClaims();
   private final NodeSessions nodeSessions = new NodeSessions();
   private final ClientBalancer balancer = new ClientBalancer(nodeSessions);
@@ -222,7 +224,8 @@ final class Endpoints {
                         new SchemaRoutes("/registry", schemaServices(), bodies))
                     : List.of(new SchemaRoutes("", schemaServices(), bodies)),
             loops.metrics()::scrape,
-            searches));
+            searches,
+            manual));
   }
 
   KafkaEndpoint kafka(KafkaListener listener) {

@@ -98,7 +98,7 @@ final class ConsoleRoutes implements HttpRoutes {
       response.putHeader(HttpHeaders.CONTENT_ENCODING, "gzip");
       content = file.compressed();
     }
-    response.end(content);
+    Download.send(context, content);
   }
 
   /** Sets the headers that every file of the console and the manual has. */

@@ -251,7 +251,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.add(new ConnectionRoutes(loop.admin(), listener.logins()));
     routes.add(new TicketRoutes(listener.logins(), bodies));
     routes.add(new ConsoleRoutes(settings.get(ListenerSettings.CONSOLE_TRACE_URL)));
-    routes.add(new ManualRoutes(listener.memory().outgoing()));
+    routes.add(new ManualRoutes(services.manual()));
   }
 
   private Router router(SessionLoop loop, RequestBodies bodies) {

@@ -28,4 +28,5 @@ public record HttpServices(
     NodeState state,
     BiFunction<SessionLoop, RequestBodies, List<HttpRoutes>> routes,
     Supplier<String> scrape,
-    SearchSlots searches) {}
+    SearchSlots searches,
+    ManualFiles manual) {}

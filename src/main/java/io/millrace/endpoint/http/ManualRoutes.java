@@ -1,7 +1,6 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.endpoint.HttpRoutes;
-import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
@@ -11,28 +10,15 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.HexFormat;
-import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 
 /**
- * Routes for the manual, a static site below {@code /docs/}. The build has compressed its files
- * into the jar. Each request reads its file from there, so the node keeps none in memory.
+ * Routes for the manual, a static site below {@code /docs/}.
  *
  * <p>Threading: one event loop; a worker reads the files.
  */
 final class ManualRoutes implements HttpRoutes {
   private static final String PATH = "/docs/";
-  private static final String FOLDER = "/io/millrace/manual/";
-
-  /** No part of a name begins with a dot, so none leaves the folder. */
-  private static final Pattern NAME = Pattern.compile("(?!.*/\\.)\\w[\\w./-]*");
-
-  /** The end of a gzip file, which has the checksum and the length of its content. */
-  private static final int TRAILER_BYTES = 8;
 
   /** The page for an address that the manual lacks. Its parameter is the path to the index. */
   private static final String MISSING_PAGE =
@@ -49,10 +35,10 @@ final class ManualRoutes implements HttpRoutes {
       </main>
       """;
 
-  private final OutgoingMemory memory;
+  private final ManualFiles files;
 
-  ManualRoutes(OutgoingMemory memory) {
-    this.memory = memory;
+  ManualRoutes(ManualFiles files) {
+    this.files = files;
   }
 
   private sealed interface Found {}
@@ -84,8 +70,6 @@ final class ManualRoutes implements HttpRoutes {
     context
         .vertx()
         .executeBlocking(() -> read(name, isCompressed))
-        // Many requests may have been admitted while their files were read.
-        .andThen(read -> memory.requireRoom())
         .onSuccess(
             found -> {
               if (found instanceof File file) {
@@ -99,46 +83,24 @@ final class ManualRoutes implements HttpRoutes {
         .onFailure(context::fail);
   }
 
-  private static Found read(String name, boolean isCompressed) throws IOException {
-    byte[] stored;
-    try (InputStream in =
-        NAME.matcher(name).matches()
-            ? ManualRoutes.class.getResourceAsStream(FOLDER + name + ".gz")
-            : null) {
-      if (in == null) {
-        return guess(name);
-      }
-      stored = in.readAllBytes();
-    }
-    String tag =
-        "W/\""
-            + HexFormat.of().formatHex(stored, stored.length - TRAILER_BYTES, stored.length)
-            + '"';
-    if (isCompressed) {
-      return new File(Buffer.buffer(stored), tag);
-    }
-    try (InputStream plain = new GZIPInputStream(new ByteArrayInputStream(stored))) {
-      return new File(Buffer.buffer(plain.readAllBytes()), tag);
-    }
+  private Found read(String name, boolean isCompressed) throws IOException {
+    ManualFiles.File file = files.read(name, isCompressed);
+    return file == null ? guess(name) : new File(file.content(), file.tag());
   }
 
   /** Users leave out the extension or a folder's slash, or type the name of the Markdown file. */
   private static Found guess(String name) {
     String stem = name.replaceFirst("\\.md$", "");
     String last = stem.substring(stem.lastIndexOf('/') + 1);
-    if (has(stem + ".html")) {
+    if (ManualFiles.has(stem + ".html")) {
       return new Elsewhere(last + ".html");
-    } else if (has(stem + "/index.html")) {
+    } else if (ManualFiles.has(stem + "/index.html")) {
       return new Elsewhere(last + "/");
-    } else if (last.equals("README") && has(stem.replaceFirst("README$", "index.html"))) {
+    } else if (last.equals("README")
+        && ManualFiles.has(stem.replaceFirst("README$", "index.html"))) {
       return new Elsewhere("./");
     }
-    return new Missing(has("index.html"));
-  }
-
-  private static boolean has(String name) {
-    return NAME.matcher(name).matches()
-        && ManualRoutes.class.getResource(FOLDER + name + ".gz") != null;
+    return new Missing(ManualFiles.has("index.html"));
   }
 
   private static void redirect(RoutingContext context, String location) {
@@ -172,7 +134,7 @@ final class ManualRoutes implements HttpRoutes {
       if (isCompressed) {
         response.putHeader(HttpHeaders.CONTENT_ENCODING, "gzip");
       }
-      response.end(file.content());
+      Download.send(context, file.content());
     }
   }
 }

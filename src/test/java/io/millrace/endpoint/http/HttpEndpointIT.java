@@ -5,8 +5,13 @@ import static io.millrace.endpoint.http.HttpFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.testing.Await;
 import io.vertx.core.json.JsonObject;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -377,6 +382,33 @@ class HttpEndpointIT {
       HttpResponse<String> missing = server.get("/docs/" + path);
       assertThat(missing.statusCode()).as(path).isEqualTo(404);
       assertThat(missing.body()).as(path).contains("the manual has no such page");
+    }
+  }
+
+  @Test
+  void shouldLeaveTheMemoryOfResponsesToUsersWhileStrangersDownloadSlowly() throws Exception {
+    // given
+    List<Socket> strangers = new ArrayList<>();
+    try {
+      // when
+      for (int i = 0; i < 4; i++) {
+        Socket socket = new Socket();
+        strangers.add(socket);
+        socket.setReceiveBufferSize(4_096);
+        socket.connect(new InetSocketAddress("127.0.0.1", server.port()));
+        // More than the buffers of the kernel take.
+        String request = "GET /docs/assets/sections.json HTTP/1.1\r\nHost: localhost\r\n\r\n";
+        socket.getOutputStream().write(request.repeat(5).getBytes(StandardCharsets.US_ASCII));
+        Await.until("the download begins", () -> socket.getInputStream().available() > 0);
+      }
+
+      // then
+      assertThat(server.get("/docs/assets/sections.json").body().strip()).matches("(?s).*[]}]");
+      assertThat(server.outgoing.waitingBytes()).isZero();
+    } finally {
+      for (Socket socket : strangers) {
+        socket.close();
+      }
     }
   }
 

@@ -50,7 +50,8 @@ public final class HttpFixture extends EndpointFixture {
                   return routes.make(this, loop);
                 },
                 metrics::scrape,
-                new SearchSlots()));
+                new SearchSlots(),
+                new ManualFiles()));
     deploy(endpoint);
   }
 
