@@ -224,9 +224,9 @@ public final class FrameSocket {
     return String.valueOf(channel.channel().remoteAddress());
   }
 
-  /** See {@link TcpKeepAlive#unansweredMs}. */
-  public long unansweredMs() {
-    return TcpKeepAlive.unansweredMs(channel.channel());
+  /** See {@link OutboundLimit#unsentBytes}. */
+  public long unsentBytes() {
+    return outbound.unsentBytes();
   }
 
   /** Sets whether the node has memory for the next frame. */

@@ -159,6 +159,12 @@ public final class OutboundLimit extends ChannelDuplexHandler {
     fileBytes += bytes;
   }
 
+  /** The bytes that the socket has not taken yet. It takes them as fast as the peer does. */
+  public long unsentBytes() {
+    ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
+    return waiting == null ? 0 : waiting.totalPendingWriteBytes() - waiting.currentProgress();
+  }
+
   private long waitingBytes() {
     ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
     return waiting == null ? 0 : waiting.totalPendingWriteBytes();

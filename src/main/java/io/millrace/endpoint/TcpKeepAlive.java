@@ -2,8 +2,6 @@ package io.millrace.endpoint;
 
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.vertx.core.net.NetServerOptions;
@@ -21,7 +19,6 @@ public final class TcpKeepAlive {
   private static final int RARE_IDLE_SECONDS = 60;
   private static final int INTERVAL_SECONDS = 1;
   private static final int PROBES = 3;
-  private static final int ANSWER_MS = 1_000;
 
   private TcpKeepAlive() {}
 
@@ -44,24 +41,6 @@ public final class TcpKeepAlive {
       channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, idleSeconds);
       configure(channel, idleSeconds);
     }
-  }
-
-  /**
-   * How long the peer's machine has acknowledged nothing although bytes are waiting for that; 0 if
-   * none are, or without Linux's native transport. The kernel does not probe such a connection, but
-   * retransmits for about 15 minutes. {@code TCP_USER_TIMEOUT} would also end a slow reader.
-   */
-  public static long unansweredMs(Channel channel) {
-    if (!(channel instanceof EpollSocketChannel socket) || !channel.isActive()) {
-      return 0;
-    }
-    EpollTcpInfo info = socket.tcpInfo();
-    // Retransmissions become rare, so an old acknowledgement can still be that of the last one.
-    boolean isUnanswered =
-        info.unacked() > 0
-            && info.lastDataSent() > ANSWER_MS
-            && info.lastDataSent() < info.lastAckRecv();
-    return isUnanswered ? info.lastAckRecv() : 0;
   }
 
   /** Enables it for a connection of the JDK's transport; does nothing for others. */

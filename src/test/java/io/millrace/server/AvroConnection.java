@@ -6,6 +6,7 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.Ping;
+import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Welcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -24,6 +25,9 @@ final class AvroConnection implements AutoCloseable {
   private final Socket socket;
   private final DataInputStream in;
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
+
+  /** Set for a member that is to keep its partitions while it is quiet. */
+  boolean answersPings;
 
   AvroConnection(int port, String clientId) throws IOException {
     socket = new Socket("127.0.0.1", port);
@@ -48,8 +52,10 @@ final class AvroConnection implements AutoCloseable {
       byte[] bytes = new byte[in.readInt()];
       in.readFully(bytes);
       SpecificRecord message = codec.decode(WireFormat.AVRO, ByteBuffer.wrap(bytes));
-      if (!(message instanceof Ping)) {
+      if (!(message instanceof Ping ping)) {
         return message;
+      } else if (answersPings) {
+        send(new Pong(ping.getNonce()));
       }
     }
   }

@@ -31,6 +31,7 @@ final class TcpMember implements AutoCloseable {
     this.name = name;
     this.tally = tally;
     this.connection = new AvroConnection(port, name);
+    connection.answersPings = true;
     connection.send(
         Subscribe.newBuilder()
             .setStreamId(1)

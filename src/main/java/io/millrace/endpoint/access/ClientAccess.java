@@ -26,9 +26,11 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.Scope;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.Reader;
 import io.millrace.model.image.GroupImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.quota.ClientQuotas;
 import io.vertx.core.Future;
@@ -522,6 +524,11 @@ public final class ClientAccess {
   public GroupImage group(Operation operation, String groupId) {
     require(operation, GROUP, groupId);
     return control.image().group(groupId);
+  }
+
+  /** The settings that the node applies to a member of this group; not to be shown to it. */
+  public SettingValues settingsOfMember(NodeSettings node, String groupId) {
+    return node.ofGroup(control.image().group(groupId));
   }
 
   /** The groups that have settings of their own. */

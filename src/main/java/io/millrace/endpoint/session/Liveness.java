@@ -3,9 +3,12 @@ package io.millrace.endpoint.session;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The timeouts that detect a dead client. A client that does not read cannot answer pings and must
- * not be disconnected for that; only the kernel can tell it from a dead machine. So the short
- * timeout applies only to clients that promised a heartbeat, the long one to all.
+ * The timeouts that detect a dead client. A client that does not read cannot answer pings, so the
+ * short timeout applies only to clients that promised a heartbeat, and the long one to all.
+ *
+ * <p>Others wait for the work of a group member or a queue worker, so it has its group's session
+ * timeout to answer a ping. Any byte from it is an answer, and so is any progress of the bytes that
+ * wait for it. The kernel cannot tell more: its peer may be a proxy.
  *
  * <p>Threading: its session's.
  */
@@ -22,18 +25,13 @@ public final class Liveness {
   /** How often within the long timeout a client is pinged that gets records all the time. */
   private static final int PINGS_PER_IDLE_TIMEOUT = 20;
 
-  private static final int PINGS_PER_PRESENCE_TIMEOUT = 4;
+  private static final int PINGS_PER_TIMEOUT = 4;
 
   /** Each further so many sessions on a loop add one interval between the pings of idle clients. */
   private static final int SESSIONS_PER_INTERVAL = 500;
 
   /** With the default interval, this stays well below the idle timeouts of common proxies. */
   private static final int MAX_IDLE_INTERVALS = 10;
-
-  /**
-   * The outage after which a member's partitions or jobs go to others; TCP retransmits six times.
-   */
-  private static final long LOST_MS = 20_000;
 
   /** The intervals without a ping that one check can count in advance. */
   private static final int MAX_SKIPPED = 2;
@@ -46,7 +44,10 @@ public final class Liveness {
   private boolean hello;
   private boolean heartbeat;
   private boolean hasGotRecords;
-  private boolean isLost;
+  private boolean awaitsAnswer;
+  private long askedNanos;
+  private long unsentBytes;
+  private long sessionTimeoutNanos;
   private long intervals;
   private int spared;
   private int skippable;
@@ -76,11 +77,31 @@ public final class Liveness {
     return presenceTimeoutNanos > 0;
   }
 
-  /** Notes whether the client's machine is gone, while unacknowledged bytes prevent keep-alive. */
-  void checkMachine(long nowNanos, SessionTransport transport) {
-    isLost =
-        TimeUnit.NANOSECONDS.toMillis(nowNanos - heardNanos) > LOST_MS
-            && transport.unansweredMs() > LOST_MS;
+  /**
+   * Notes the state of a client that holds partitions or jobs, before each check.
+   *
+   * @param timeoutMs the shortest session timeout of its groups; 0 if it has left them all
+   * @param unsent see {@link SessionTransport#unsentBytes}
+   */
+  void onMemberSwept(int timeoutMs, long unsent) {
+    sessionTimeoutNanos =
+        timeoutMs == 0
+            ? 0
+            : Math.max(limits.pingTimeoutNanos(), TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+    awaitsAnswer &= timeoutMs > 0 && unsent >= unsentBytes;
+    unsentBytes = unsent;
+  }
+
+  /** Whether a member has left a ping unanswered for this long, and for the ping timeout. */
+  public boolean isSilentFor(long durationMs, long nowNanos) {
+    return awaitsAnswer
+        && nowNanos - askedNanos
+            > Math.max(limits.pingTimeoutNanos(), TimeUnit.MILLISECONDS.toNanos(durationMs));
+  }
+
+  /** Whether a member has left a ping unanswered for its session timeout. */
+  public boolean hasSessionExpired(long nowNanos) {
+    return awaitsAnswer && nowNanos - askedNanos > sessionTimeoutNanos;
   }
 
   /** Counts the next intervals in which no ping is due; returns how long it needs no check. */
@@ -94,11 +115,13 @@ public final class Liveness {
   }
 
   void heard(long nowNanos) {
+    awaitsAnswer = false;
     heardNanos = nowNanos;
   }
 
   /** Notes that a full socket has room again. Its client reads, and so is not idle. */
   void onDrained(long nowNanos) {
+    awaitsAnswer = false;
     drainedNanos = nowNanos;
   }
 
@@ -129,16 +152,23 @@ public final class Liveness {
    * @param sessions the number of sessions on this loop
    */
   Action check(long nowNanos, boolean busy, boolean unread, int sessions) {
+    Action action = decide(nowNanos, busy, unread, sessions);
+    // A client that leaves its answers unread gets no ping, and shows its life by reading them.
+    if (sessionTimeoutNanos > 0 && !awaitsAnswer && (action == Action.PING || (unread && !busy))) {
+      awaitsAnswer = true;
+      askedNanos = nowNanos;
+    }
+    return action;
+  }
+
+  private Action decide(long nowNanos, boolean busy, boolean unread, int sessions) {
     skippable = 0;
     if (!hello) {
       boolean late = nowNanos - startedNanos > limits.handshakeTimeoutNanos();
       return late ? Action.NO_HELLO : Action.FINE;
     }
-    if (isLost) {
-      return Action.DEAD;
-    }
     if (busy) {
-      heardNanos = nowNanos;
+      heard(nowNanos);
       return Action.FINE;
     }
     long silenceNanos = nowNanos - heardNanos;
@@ -146,7 +176,7 @@ public final class Liveness {
       return Action.IDLE;
     }
     boolean isPresent = isPresent();
-    if (isPresent && silenceNanos > presenceTimeoutNanos) {
+    if (hasSessionExpired(nowNanos) || (isPresent && silenceNanos > presenceTimeoutNanos)) {
       return Action.DEAD;
     }
     if (unread) {
@@ -155,9 +185,8 @@ public final class Liveness {
     if (heartbeat && silenceNanos > limits.pingTimeoutNanos()) {
       return Action.DEAD;
     }
-    if (isPresent
-        && Math.min(silenceNanos, nowNanos - pingedNanos)
-            > presenceTimeoutNanos / PINGS_PER_PRESENCE_TIMEOUT) {
+    long quietNanos = Math.min(silenceNanos, nowNanos - pingedNanos);
+    if (needsPing(quietNanos, presenceTimeoutNanos) || needsPing(quietNanos, sessionTimeoutNanos)) {
       pingedNanos = nowNanos;
       return Action.PING;
     }
@@ -179,7 +208,8 @@ public final class Liveness {
     }
     // A client that alternates between records and silence could miss every multiple of either
     // count.
-    boolean isSpared = !heartbeat && !isPresent && ++intervals % every != 0 && spared < longest;
+    boolean isWatched = heartbeat || isPresent || sessionTimeoutNanos > 0;
+    boolean isSpared = !isWatched && ++intervals % every != 0 && spared < longest;
     spared = isSpared ? spared + 1 : 0;
     if (isSpared && !hasGotRecords) {
       long untilPing = Math.min(every - 1 - intervals % every, longest - spared);
@@ -187,5 +217,9 @@ public final class Liveness {
     }
     hasGotRecords = false;
     return isSpared ? Action.FINE : Action.PING;
+  }
+
+  private static boolean needsPing(long quietNanos, long timeoutNanos) {
+    return timeoutNanos > 0 && quietNanos > timeoutNanos / PINGS_PER_TIMEOUT;
   }
 }

@@ -29,8 +29,8 @@ public interface OpenStream {
   /** Counts the heap that it shares with other streams, and returns an estimate of its own. */
   long countHeap();
 
-  /** Whether it is a member of a group. */
-  boolean isMember();
+  /** The session timeout of its group or queue; 0 if it is a member of none. */
+  int sessionTimeoutMs();
 
   /** Changes the credit. */
   void grant(long records, long bytes);

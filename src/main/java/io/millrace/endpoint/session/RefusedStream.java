@@ -76,8 +76,8 @@ public final class RefusedStream implements OpenStream {
   }
 
   @Override
-  public boolean isMember() {
-    return true;
+  public int sessionTimeoutMs() {
+    return Integer.MAX_VALUE; // It ends at its start.
   }
 
   @Override

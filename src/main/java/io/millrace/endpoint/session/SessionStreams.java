@@ -194,14 +194,17 @@ public final class SessionStreams {
   }
 
   /** A count visits a dozen objects, which is too much for each of thousands of steady pages. */
-  void sweep(long nowNanos) {
+  void sweep() {
     if (isCountStale || isCountedAlways) {
       isCountStale = false;
       recount();
     }
-    if (isProbedOften && hasMember()) {
-      session.liveness.checkMachine(nowNanos, session.transport());
-    } else if (isProbedOften && !session.liveness.isPresent()) {
+    if (!isProbedOften) {
+      return;
+    }
+    int timeoutMs = shortestSessionTimeoutMs();
+    session.liveness.onMemberSwept(timeoutMs, session.transport().unsentBytes());
+    if (timeoutMs == 0 && !session.liveness.isPresent()) {
       isProbedOften = false;
       session.transport().setProbedOften(false);
     }
@@ -212,8 +215,12 @@ public final class SessionStreams {
     return !isCountStale && !isCountedAlways && !isProbedOften;
   }
 
-  private boolean hasMember() {
-    return open.values().stream().anyMatch(OpenStream::isMember);
+  private int shortestSessionTimeoutMs() {
+    return open.values().stream()
+        .mapToInt(OpenStream::sessionTimeoutMs)
+        .filter(timeoutMs -> timeoutMs > 0)
+        .min()
+        .orElse(0);
   }
 
   /** Notes that the client holds partitions, jobs or presence rows, so others wait for its loss. */
@@ -331,7 +338,7 @@ public final class SessionStreams {
 
   private void requireRoomForMember() {
     int limit = session.loop().limits().maxMembers();
-    long members = open.values().stream().filter(OpenStream::isMember).count();
+    long members = open.values().stream().filter(each -> each.sessionTimeoutMs() > 0).count();
     if (members >= limit) {
       throw new StreamException(
           ErrorCode.LIMIT_EXCEEDED,

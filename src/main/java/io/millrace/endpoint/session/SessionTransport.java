@@ -97,8 +97,8 @@ public interface SessionTransport {
    */
   default void setProbedOften(boolean isOften) {}
 
-  /** How long the client's machine has acknowledged none of the bytes sent to it; 0 if unknown. */
-  default long unansweredMs() {
+  /** The bytes that were written, and that the socket has not taken yet. */
+  default long unsentBytes() {
     return 0;
   }
 

@@ -498,7 +498,7 @@ public final class StreamSession implements FrameHandler {
       return;
     }
     routing.sweep();
-    streams.sweep(nowNanos);
+    streams.sweep();
     status.sweep(nowNanos);
     switch (liveness.check(
         nowNanos, backpressure.isServerBusy(), backpressure.isUnread(), loop.openSessions())) {

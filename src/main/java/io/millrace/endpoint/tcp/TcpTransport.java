@@ -81,8 +81,8 @@ final class TcpTransport implements SessionTransport {
   }
 
   @Override
-  public long unansweredMs() {
-    return socket.unansweredMs();
+  public long unsentBytes() {
+    return socket.unsentBytes();
   }
 
   @Override

@@ -342,8 +342,8 @@ final class WebSocketTransport implements SessionTransport {
   }
 
   @Override
-  public long unansweredMs() {
-    return TcpKeepAlive.unansweredMs(channel.channel());
+  public long unsentBytes() {
+    return outbound.unsentBytes();
   }
 
   @Override

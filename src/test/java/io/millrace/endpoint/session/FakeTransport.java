@@ -32,13 +32,17 @@ public final class FakeTransport implements SessionTransport {
   public boolean confidential = true;
   public Pace pace = Pace.UNLIMITED;
   boolean lasting = true;
-  boolean overfull;
+  public boolean overfull;
   public boolean reading = true;
   public boolean isProbedOften = true;
-  public long unansweredMs;
+  public long unsentBytes;
 
   public long maxInFlightBytes = Long.MAX_VALUE;
   int pings;
+
+  /** The client's answer to a ping. */
+  public Runnable whenPinged = () -> {};
+
   public CloseCode closedWith;
 
   /** The socket is full after so many more messages; -1 for never. */
@@ -49,8 +53,8 @@ public final class FakeTransport implements SessionTransport {
   }
 
   @Override
-  public long unansweredMs() {
-    return unansweredMs;
+  public long unsentBytes() {
+    return unsentBytes;
   }
 
   @Override
@@ -126,6 +130,7 @@ public final class FakeTransport implements SessionTransport {
   @Override
   public void ping() {
     pings++;
+    whenPinged.run();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.group;
 
+import io.millrace.endpoint.session.Liveness;
 import io.millrace.endpoint.session.LoopTimers;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.Backoff;
@@ -22,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  *   any -- refused permanently, or closed --> OVER
  * </pre>
  *
+ * <p>It sends no heartbeat for a client that answers no ping. So the group's session timeout and
+ * that of the connection run at the same time, and a member that continues on another connection is
+ * not disturbed.
+ *
  * <p>Threading: its session's.
  */
 final class GroupMembership {
@@ -32,6 +37,7 @@ final class GroupMembership {
   private static final int MAX_TAKEOVERS = 3;
 
   private final SessionLoop loop;
+  private final Liveness liveness;
   private final MemberClaims claims;
   private final GroupOptions options;
   private final GroupStream stream;
@@ -40,6 +46,7 @@ final class GroupMembership {
   private MemberClaims.@Nullable Claim claim;
   private String memberId;
   private int epoch;
+  private int intervalMs;
   private boolean isMember;
   private boolean endsPredecessor;
   private boolean asking;
@@ -53,11 +60,13 @@ final class GroupMembership {
 
   GroupMembership(
       SessionLoop loop,
+      Liveness liveness,
       MemberClaims claims,
       GroupOptions options,
       MemberRequests requests,
       GroupStream stream) {
     this.loop = loop;
+    this.liveness = liveness;
     this.claims = claims;
     this.options = options;
     this.stream = stream;
@@ -113,6 +122,10 @@ final class GroupMembership {
       again = true;
       return;
     }
+    if (liveness.isSilentFor(intervalMs, loop.nowNanos())) {
+      beatIn(RETRY_MS);
+      return;
+    }
     cancelTimer();
     asking = true;
     again = false;
@@ -152,6 +165,7 @@ final class GroupMembership {
     boolean epochChanged = epoch != done.memberEpoch();
     memberId = done.memberId();
     epoch = done.memberEpoch();
+    intervalMs = done.heartbeatIntervalMs();
     if (closed) {
       if (joined) {
         // The membership was closed before the answer to the join arrived.
@@ -163,7 +177,7 @@ final class GroupMembership {
     if (again) {
       beat();
     } else {
-      beatIn(done.heartbeatIntervalMs());
+      beatIn(intervalMs);
     }
     if (!closed) {
       news.await(group(), member(), epochChanged || done.assignment() != null);
@@ -260,8 +274,10 @@ final class GroupMembership {
    * @param forGood whether the member leaves; else it is kept for its session timeout
    */
   Future<Void> stop(boolean forGood) {
-    boolean told =
-        !closed && isMember && !isSuperseded() && (forGood || options.instanceId().isPresent());
+    // That message would give a static member a second session timeout.
+    boolean leavesForAWhile =
+        options.instanceId().isPresent() && !liveness.hasSessionExpired(loop.nowNanos());
+    boolean told = !closed && isMember && !isSuperseded() && (forGood || leavesForAWhile);
     closed = true;
     cancelTimer();
     news.stop();

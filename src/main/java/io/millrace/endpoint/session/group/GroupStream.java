@@ -14,6 +14,7 @@ import io.millrace.endpoint.session.read.SubscribedTopics;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.group.TopicPartitions;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Revoked;
@@ -48,6 +49,7 @@ public final class GroupStream implements StreamMember {
   private final StreamSession session;
   private final SessionLoop loop;
   private final GroupOptions options;
+  private final ClientAccess access;
   private final GroupMembership membership;
   private final GroupStartResolver starts;
   private final DeliveryNotices deliveries;
@@ -74,10 +76,12 @@ public final class GroupStream implements StreamMember {
     this.session = stream.session();
     this.loop = session.loop();
     this.options = options;
+    this.access = access;
     GroupRequests requests = new GroupRequests(loop.admin(), access);
     this.membership =
         new GroupMembership(
             loop,
+            session.liveness,
             claims,
             options,
             new MemberRequests(loop, options, session.origin(), topics, requests.groups()),
@@ -349,6 +353,12 @@ public final class GroupStream implements StreamMember {
             .commitAcknowledged(partition -> true)
             .transform(done -> membership.stop(forGood || !kept));
     return finished;
+  }
+
+  int sessionTimeoutMs() {
+    return access
+        .settingsOfMember(loop.settings(), options.group())
+        .get(OwnGroupSettings.CONSUMER_SESSION_TIMEOUT_MS);
   }
 
   /** An estimate of its heap, with so many assigned partitions. */

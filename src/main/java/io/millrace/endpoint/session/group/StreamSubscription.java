@@ -338,8 +338,8 @@ public final class StreamSubscription implements OpenStream {
   }
 
   @Override
-  public boolean isMember() {
-    return group != null;
+  public int sessionTimeoutMs() {
+    return group == null ? 0 : group.sessionTimeoutMs();
   }
 
   /**

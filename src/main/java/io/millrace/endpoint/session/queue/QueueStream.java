@@ -14,6 +14,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.Hand;
@@ -142,8 +143,11 @@ public final class QueueStream implements OpenStream {
   }
 
   @Override
-  public boolean isMember() {
-    return true;
+  public int sessionTimeoutMs() {
+    return access
+        .client()
+        .settingsOfMember(loop.settings(), access.worker().groupId())
+        .get(OwnShareSettings.SESSION_TIMEOUT_MS);
   }
 
   /**

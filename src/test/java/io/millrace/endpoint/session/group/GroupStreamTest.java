@@ -60,6 +60,7 @@ final class GroupStreamTest {
   @BeforeEach
   void open() {
     fixture = SessionFixture.greeted(WireFormat.AVRO);
+    fixture.transport.whenPinged = fixture.session::onSignOfLife;
     topic = fixture.broker.topic("t", 2);
   }
 
@@ -97,29 +98,14 @@ final class GroupStreamTest {
   }
 
   @Test
-  void shouldDisconnectASilentMemberOnlyIfItsMachineAcknowledgesNothing() {
-    // given
-    fixture.send(member(1).build());
-    fixture.transport.unansweredMs = 19_000;
-    fixture.pass(30_000);
-    assertThat(fixture.transport.closedWith).isNull();
-
-    // when
-    fixture.transport.unansweredMs = 21_000;
-    fixture.pass(1_000);
-
-    // then
-    assertThat(fixture.transport.closedWith).isEqualTo(CloseCode.SILENT_PEER);
-  }
-
-  @Test
   void shouldKeepAPageWithoutAGroupThroughAnOutage() {
     // given
     fixture.send(SessionFixture.subscribe(2, "t", "earliest"));
 
     // when
-    fixture.transport.unansweredMs = 30_000;
+    fixture.transport.whenPinged = () -> {};
     fixture.pass(30_000);
+    fixture.pass(60_000);
 
     // then
     assertThat(fixture.transport.closedWith).isNull();
