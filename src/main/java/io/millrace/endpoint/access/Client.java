@@ -115,6 +115,12 @@ final class Client {
     }
   }
 
+  /** Whether its credential expires, or the key of its ticket ends, by this wall-clock time. */
+  boolean endsBy(AccessImage now, long timeMs) {
+    ClusterKey key = identity.ticketKey();
+    return identity.isExpired(timeMs) || (key != null && now.ticketKeyEndMs(key) <= timeMs);
+  }
+
   /**
    * Notes a change that may revoke this client's authentication. Without its reply, the client
    * would repeat it with the old password, and report a failure. Revoked authentication cannot be

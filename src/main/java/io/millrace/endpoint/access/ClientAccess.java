@@ -233,6 +233,11 @@ public final class ClientAccess {
     return client.isRevoked(control.image().access(), control.time());
   }
 
+  /** See {@link Client#endsBy}. */
+  public boolean endsBy(long timeMs) {
+    return client.endsBy(control.image().access(), timeMs);
+  }
+
   /** See {@link Client#beginChange}. */
   Runnable beginChange(AccessChange change) {
     return client.beginChange(change, control.image().access(), control.time());

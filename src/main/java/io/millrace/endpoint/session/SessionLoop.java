@@ -8,6 +8,7 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.model.ErrorCode;
@@ -196,12 +197,16 @@ public final class SessionLoop implements AutoCloseable {
         && url.heartbeatMs() == 0
         && session.streams().isSteady()
         && !isolation.isIsolated()
-        && !session.identity().isExpired(time().wallClockMs() + 2 * MAX_REST_MS)) {
+        && !endsSoon(session)) {
       long nanos = session.liveness.skipSparedIntervals();
       if (nanos > 0) {
         sweeps.rest(session, Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(MAX_REST_MS)));
       }
     }
+  }
+
+  private boolean endsSoon(StreamSession session) {
+    return session.access(Needs.NOTHING, "").endsBy(time().wallClockMs() + 2 * MAX_REST_MS);
   }
 
   /** Has the next sweep visit a session. */
@@ -266,6 +271,9 @@ public final class SessionLoop implements AutoCloseable {
     appliedAccess = AccessControl.versionIn(image);
     for (StreamSession session : List.copyOf(sessions)) {
       session.onImage();
+      if (!session.isClosed() && endsSoon(session)) {
+        endRest(session);
+      }
       if (isUrgent) {
         session.streams().onImage();
       }

@@ -2,14 +2,20 @@ package io.millrace.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
+import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.Principal;
+import io.millrace.model.group.OpaqueBytes;
 import io.millrace.protocol.stream.WireFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A crowd of quiet readers by URL, which the sweep passes over between their pings. */
 final class QuietCrowdTest {
@@ -61,6 +67,27 @@ final class QuietCrowdTest {
 
     // then
     assertThat(pages).allMatch(page -> page.transport.closedWith == CloseCode.CREDENTIAL_EXPIRED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, 20_000})
+  void shouldDisconnectEachReaderWithinASecondOfTheEndOfItsTicketsKey(int leftMs) {
+    // given
+    ClusterKey old = new ClusterKey(OpaqueBytes.of(new byte[] {1}), 0);
+    fixture.broker.changeAccess(access -> access.withKey(KeyPurpose.TICKETS, old));
+    Identity holder = new Identity(Principal.ANONYMOUS, Identity.NEVER, null, null, old, Set.of());
+    pages.forEach(page -> page.session.onLoggedIn(holder));
+    tickFor(30_000);
+    ClusterKey next = new ClusterKey(OpaqueBytes.of(new byte[] {2}), fixture.wallClockMs + leftMs);
+    fixture.broker.changeAccess(access -> access.withKey(KeyPurpose.TICKETS, next));
+    tickFor(leftMs - 100);
+    assertThat(pages).allMatch(page -> page.transport.closedWith == null);
+
+    // when
+    tickFor(1_100);
+
+    // then
+    assertThat(pages.stream().filter(page -> page.transport.closedWith == null).count()).isZero();
   }
 
   @Test
