@@ -168,11 +168,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter implements Incomin
     length = NO_LENGTH;
     memory.restartClock();
     ByteBuf reserved = memory.end(context.alloc(), whole);
+    socket.turns.beforeRequest();
     if (remainder == null) {
       context.fireChannelRead(reserved);
     } else {
       remainder.frames().accept(reserved);
     }
+    socket.turns.afterRequest();
     return true;
   }
 

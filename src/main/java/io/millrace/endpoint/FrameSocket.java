@@ -44,6 +44,7 @@ public final class FrameSocket {
   private final ChannelHandlerContext channel;
   private final @Nullable TlsWriteQueue ciphered;
   private final OutboundLimit outbound;
+  final AnswerTurns turns;
   private @Nullable FrameDecoder decoder;
   private boolean flushScheduled;
   private boolean hasFileRegion;
@@ -63,6 +64,7 @@ public final class FrameSocket {
   FrameSocket(
       ChannelHandlerContext channel, boolean tls, OutgoingMemory memory, long outstandingBytes) {
     this.channel = channel;
+    this.turns = new AnswerTurns(channel.executor(), this::updateReading);
     channel.channel().config().setMessageSizeEstimator(new FileRegionSizeEstimator());
     this.outbound = OutboundLimit.of(channel.channel(), memory, outstandingBytes);
     this.ciphered =
@@ -97,6 +99,7 @@ public final class FrameSocket {
    */
   public void begin(ByteBuf head, int moreBytes) {
     head.setInt(head.readerIndex(), head.readableBytes() - LENGTH_BYTES + moreBytes);
+    turns.onWritten();
     send(head);
   }
 
@@ -168,6 +171,7 @@ public final class FrameSocket {
 
   private void flush() {
     flushScheduled = false;
+    turns.onFlushed();
     copiedBytes = 0;
     if (ciphered != null) {
       ciphered.onFlushed();
@@ -266,7 +270,7 @@ public final class FrameSocket {
 
   /** Whether received bytes may be decoded now. */
   boolean mayRead() {
-    return reading && memoryGranted && !closing;
+    return reading && memoryGranted && !closing && !turns.isWaiting();
   }
 
   /** Sets the action to run when reading resumes. */

@@ -9,12 +9,17 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.concurrent.Future;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FrameDecoderTest {
   private static final int FRAME_BYTES = 100;
@@ -199,5 +204,40 @@ final class FrameDecoderTest {
     assertThat(ByteBufUtil.getBytes(frame, 0, 5)).containsExactly(1, 2, 0, 3, 0);
     frame.release();
     channel.finishAndReleaseAll();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldLetOtherConnectionsPassOnlyRequestsThatAreAnsweredAtOnce(boolean isAnswered) {
+    // given
+    DecodedChannel decoded = decoded(ByteBufAllocator.DEFAULT);
+    EmbeddedChannel channel = decoded.channel;
+    AtomicInteger served = new AtomicInteger();
+    channel
+        .pipeline()
+        .addLast(
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelRead(ChannelHandlerContext context, Object frame) {
+                ((ByteBuf) frame).release();
+                served.incrementAndGet();
+                if (isAnswered) {
+                  decoded.socket.write(decoded.socket.newFrame(0));
+                }
+              }
+            });
+
+    // when
+    Future<Integer> beforeOthers = channel.eventLoop().submit(served::get);
+    channel.writeInbound(framesAndAHalf(ByteBufAllocator.DEFAULT, 100));
+    for (int turn = 0; turn < 10; turn++) {
+      channel.runPendingTasks();
+    }
+
+    // then
+    assertThat(beforeOthers.getNow()).isEqualTo(isAnswered ? AnswerTurns.ANSWERS_PER_TURN : 100);
+    assertThat(served.get()).isEqualTo(100);
+    assertThat(channel.config().isAutoRead()).isTrue();
+    channel.flushOutbound().finishAndReleaseAll();
   }
 }

@@ -100,7 +100,9 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
     ContextInternal before = vertxContext.beginDispatch();
     try {
       while (transport.isReading() && !waiting.isEmpty()) {
+        transport.turns.beforeRequest();
         read(Objects.requireNonNull(context), waiting.remove());
+        transport.turns.afterRequest();
       }
       if (hasInputEnded && waiting.isEmpty()) {
         releaseFragments();

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.websocket;
 
+import io.millrace.endpoint.AnswerTurns;
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.TcpKeepAlive;
 import io.millrace.endpoint.session.CloseCode;
@@ -61,7 +62,9 @@ final class WebSocketTransport implements SessionTransport {
   private @Nullable StreamSession session;
   private @Nullable PongWindow window;
   private long unpingedBytes;
+  final AnswerTurns turns;
   private boolean flushQueued;
+  private boolean wantsRequests = true;
   private boolean reading = true;
   private boolean heldUp;
   private Runnable whenReadable = () -> {};
@@ -83,6 +86,7 @@ final class WebSocketTransport implements SessionTransport {
     this.closing = closing;
     this.isConfidential = isConfidential;
     this.channel = channel;
+    this.turns = new AnswerTurns(channel.executor(), this::updateReading);
     this.outbound = outbound;
     this.flushes = flushes;
     this.meters = meters;
@@ -244,6 +248,7 @@ final class WebSocketTransport implements SessionTransport {
   }
 
   private void writeOut(ByteBuf bytes) {
+    turns.onWritten();
     meters.sent(closed ? 0 : bytes.readableBytes());
     writeUncounted(bytes);
   }
@@ -264,6 +269,7 @@ final class WebSocketTransport implements SessionTransport {
   /** Flushes what was written in this pass of the event loop. */
   void flush() {
     flushQueued = false;
+    turns.onFlushed();
     channel.flush();
   }
 
@@ -294,12 +300,17 @@ final class WebSocketTransport implements SessionTransport {
 
   @Override
   public void setReading(boolean wanted) {
-    boolean resumed = wanted && !reading;
-    reading = wanted;
+    wantsRequests = wanted;
+    updateReading();
+  }
+
+  private void updateReading() {
+    boolean wasReading = reading;
+    reading = wantsRequests && !turns.isWaiting();
     if (channel.channel().isActive()) {
       channel.channel().config().setAutoRead(reading && !heldUp);
     }
-    if (resumed) {
+    if (reading && !wasReading) {
       channel.executor().execute(whenReadable);
     }
   }
@@ -307,7 +318,7 @@ final class WebSocketTransport implements SessionTransport {
   /** Sets whether reading has stopped because the node has no memory for the next message. */
   void setHeldUp(boolean held) {
     heldUp = held;
-    setReading(reading);
+    updateReading();
     if (session != null) {
       session.setHeldUp(held);
     }

@@ -5,6 +5,7 @@ import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.Feature;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -39,7 +40,8 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData> {
   /** Kafka's 4.2-IV1, the first level with both share groups and Streams groups. */
   private static final int KAFKA_METADATA_LEVEL = 29;
 
-  private static final String NAME_PATTERN = "[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?";
+  private static final Pattern NAME =
+      Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
   ApiVersionsHandler(KafkaLoop loop) {
     super(loop, ApiMessageType.API_VERSIONS, ApiVersionsRequestData::new, 0, 4, Needs.NOTHING);
@@ -92,7 +94,7 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData> {
   }
 
   private static boolean isNamed(ApiVersionsRequestData request) {
-    return request.clientSoftwareName().matches(NAME_PATTERN)
-        && request.clientSoftwareVersion().matches(NAME_PATTERN);
+    return NAME.matcher(request.clientSoftwareName()).matches()
+        && NAME.matcher(request.clientSoftwareVersion()).matches();
   }
 }
