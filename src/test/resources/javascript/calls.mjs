@@ -97,6 +97,19 @@ await should('end calls that get no reply', async ({ client, welcome }) => {
   assert.deepEqual(calls, ['UNKNOWN_OUTCOME', 'REQUEST_TIMED_OUT', 'UNKNOWN_OUTCOME', 'REQUEST_TIMED_OUT']);
 });
 
+await should('name the cause for which the server has retried a write', async ({ client, sent, welcome, answer }) => {
+  welcome(['messageIds']);
+  const failure = client.send('t', t, { messageId: 'm' }).catch((error) => error);
+  await turn();
+  const write = sent.at(-1);
+  assert.equal(write.timeoutMs, 4_500);
+  await pass(write.timeoutMs);
+  answer(write, { type: 'error', name: 'THROTTLED', message: 'message.id.memory.bytes', retriable: true });
+  await pass(100);
+  await pass(400);
+  assert.match((await failure).message, /message.id.memory.bytes/);
+});
+
 await should('encode a write only once an earlier deletion has ended, which may change the form of its key', async ({ client, sent, welcome, answer }) => {
   welcome();
   const send = (value) => client.send('t', [{ key: 'k', value }], { encode: 'schema' });

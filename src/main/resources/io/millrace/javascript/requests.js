@@ -3,6 +3,12 @@ import { toJson } from './arguments.js';
 import { MillraceError, requireGlobals, unsupported } from './errors.js';
 
 const RESEND_MS = 100;
+
+/** The default of request.timeout.ms, for which the server retries a write that names no timeout. */
+const SERVER_TIMEOUT_MS = 30_000;
+
+/** The part of a call's time that the server gets, so that the cause of a failure arrives before the call ends. */
+const SERVER_SHARE = 0.9;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** The most entries that the server takes in all lists of one message together. */
@@ -12,15 +18,15 @@ const MAX_ITEMS = 65_536;
 
 /**
  * The kinds of requests. One that changes nothing is sent again on the next connection. An idempotent one is also sent again after a retriable error.
- * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: Feature, versionFeature?: Feature}>}
+ * @type {Record<string, {changes?: string, isIdempotent?: boolean, hasTimeout?: boolean, feature?: Feature, versionFeature?: Feature}>}
  */
 const REQUESTS = {
-  produceRecords: { changes: 'the records' },
+  produceRecords: { changes: 'the records', hasTimeout: true },
   placeRecords: { isIdempotent: true, feature: 'produceOnce' },
   produceOnce: { changes: 'the records', isIdempotent: true, feature: 'produceOnce' },
   produceBatches: { changes: 'the records', feature: 'produceBatches' },
-  produceIf: { changes: 'the records', feature: 'keys' },
-  produceWithId: { changes: 'the records', isIdempotent: true, feature: 'messageIds' },
+  produceIf: { changes: 'the records', hasTimeout: true, feature: 'keys' },
+  produceWithId: { changes: 'the records', hasTimeout: true, isIdempotent: true, feature: 'messageIds' },
   produceTransaction: { changes: 'the transaction', isIdempotent: true },
   acknowledge: { changes: 'the acknowledgement', isIdempotent: true },
   acknowledgeFailure: { changes: 'the acknowledgement', isIdempotent: true },
@@ -103,6 +109,17 @@ export const backoffDelayMs = (firstMs, longestMs, failures) => Math.ceil(Math.m
  * @type {(version: number | 'latest') => Message}
  */
 export const useSchemaVersion = (version) => ({ type: 'useSchemaVersion', version: version === 'latest' ? -1 : version });
+
+/**
+ * The text of a request, with the server's timeout if the call has less time than its default.
+ * @type {(request: Pending, leftMs: number, welcome: Welcome) => string}
+ */
+function timed({ kind, text, size }, leftMs, { maxFrameBytes }) {
+  const timeoutMs = Math.ceil(SERVER_SHARE * leftMs);
+  if (!kind.hasTimeout || timeoutMs >= SERVER_TIMEOUT_MS) return text;
+  const member = `,"timeoutMs":${timeoutMs}`;
+  return size.bytes + member.length > maxFrameBytes ? text : `${text.slice(0, -1)}${member}}`;
+}
 
 export class Requests {
   #limits;
@@ -316,7 +333,7 @@ export class Requests {
     request.isUnanswered = true;
     if (schemaVersion) this.#write(toJson({ ...useSchemaVersion(schemaVersion), requestId: request.requestId }));
     const adapted = request.kind.adapt?.(welcome.features);
-    this.#write(adapted ? toJson({ ...JSON.parse(request.text), ...adapted }) : request.text);
+    this.#write(adapted ? toJson({ ...JSON.parse(request.text), ...adapted }) : timed(request, leftMs, welcome));
   }
 
   /** @param {Pending} request */
