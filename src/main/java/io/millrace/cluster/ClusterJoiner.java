@@ -81,7 +81,7 @@ public final class ClusterJoiner {
       }
       if (TimeSource.SYSTEM.monotonicNanos() - toldNanos >= TELL_EVERY_NANOS) {
         toldNanos = TimeSource.SYSTEM.monotonicNanos();
-        LOG.info("waiting to join: {}", wait.reason());
+        LOG.info("waiting to join: {}", node.twinAdvice().orElse(wait.reason()));
       }
       pause.take();
     }

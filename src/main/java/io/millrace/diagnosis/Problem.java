@@ -69,6 +69,7 @@ public record Problem(
     CERTIFICATE_INVALID("a node's certificate is not valid", "nodes' certificates are not valid"),
     CANNOT_JOIN(
         "a certificate keeps a node from joining", "nodes cannot join because of certificates"),
+    DUPLICATE_NODE("two nodes have the same id", "ids are used by several nodes"),
     DISK_HUNG("a disk hangs", "disks hang"),
     NODE_AWAY("a node is down", "nodes are down"),
     SINGLE_LOG_ELECTION(

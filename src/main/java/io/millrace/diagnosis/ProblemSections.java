@@ -80,6 +80,7 @@ public final class ProblemSections {
               Kind.KEY_INDEX_BUILDING),
           at("operate/sizing.html#many-websockets", Kind.SOCKETS_NEAR_BUDGET),
           at("operate/sizing.html#memory-for-state", Kind.STATE_NEAR_BUDGET),
+          at("operate/troubleshooting.html#a-broker-does-not-start", Kind.DUPLICATE_NODE),
           at("operate/sizing.html#the-network", Kind.SLOW_NETWORK),
           at("operate/splitting-topics.html#a-split-is-stuck", Kind.SPLIT_WAITS),
           at("operate/tiered-storage.html#backups", Kind.BACKUP_OLD, Kind.NO_BACKUP),

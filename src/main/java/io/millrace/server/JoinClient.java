@@ -54,6 +54,9 @@ final class JoinClient {
   private final BusLimits limits;
   private long pauses;
 
+  /** The reason of the last controller that has refused a node id for now. */
+  private Optional<String> refusal = Optional.empty();
+
   JoinClient(VertxStep loops, ClusterNode node, BusLimits limits) {
     this.loops = loops;
     this.node = node;
@@ -88,7 +91,9 @@ final class JoinClient {
         !areEnough.test(request(this::askAll, "asking the other nodes who they are"));
         round++) {
       if (round % TELL_EVERY == 0) {
-        LOG.info("waiting for the other voters: a majority of them must run");
+        LOG.info(
+            "waiting for the other voters: {}",
+            node.twinAdvice().orElse("a majority of them must run"));
       }
       pause(PAUSE_MS);
     }
@@ -157,7 +162,10 @@ final class JoinClient {
       }
       if (TimeSource.SYSTEM.monotonicNanos() - toldNanos >= TELL_EVERY_NANOS) {
         toldNanos = TimeSource.SYSTEM.monotonicNanos();
-        LOG.info("waiting for the controller of cluster {} to give a node id", join.clusterId());
+        LOG.info(
+            "waiting for the controller of cluster {} to give a node id{}",
+            join.clusterId(),
+            node.twinAdvice().or(() -> refusal).map(reason -> ": " + reason).orElse(""));
       }
       pause();
       via = hello("d-" + via.directoryId()).orElse(via);
@@ -199,6 +207,8 @@ final class JoinClient {
     boolean mayChange = refused.error() == ErrorCode.NOT_CONTROLLER || refused.error().retriable();
     if (!mayChange) {
       throw new StreamException(refused.error(), refused.reason());
+    } else if (refused.error() != ErrorCode.NOT_CONTROLLER) {
+      refusal = Optional.of(refused.reason());
     }
     return Optional.empty();
   }

@@ -20,6 +20,7 @@ import io.millrace.diagnosis.BackupStatus;
 import io.millrace.diagnosis.ControllerProblems;
 import io.millrace.diagnosis.DiskLatencyProblems;
 import io.millrace.diagnosis.DownloadNotes;
+import io.millrace.diagnosis.DuplicateNodes;
 import io.millrace.diagnosis.ErasureProblems;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
@@ -522,6 +523,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(
         image ->
             loops.certificates().problems(metadataLog.self(), image, loops::rejectedCertificateOf));
+    sources.add(
+        new DuplicateNodes(metadataLog.self(), () -> loops.duplicatesOf(metadataLog.self())));
     sources.add(new RetentionProblems());
     sources.add(new ListenerProblems(metadataLog.self()));
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
