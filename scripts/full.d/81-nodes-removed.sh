@@ -44,7 +44,7 @@ answer=$(scripts/millrace cluster forget "$controller" -b "$(bootstrap "$witness
 say "$answer"
 [[ $answer == *"$TOPIC"* && $answer == *'1 of 3 voters'* ]] || { say 'the answer does not say what is lost'; exit 1; }
 await_that 60 'two nodes go on' is_as "$witness" 1 2
-await_that 10 'the replicas are missed' cluster_says "$witness" '.underReplicatedPartitionCount == .partitionCount and (.brokers | length) == 2'
+await_that 10 'the factors follow the cluster' cluster_says "$witness" '.underReplicatedPartitionCount == 0 and (.brokers | length) == 2'
 
 start_nodes 3 4
 await_that 90 'three voters and replicas again' is_as "$witness" 3 3

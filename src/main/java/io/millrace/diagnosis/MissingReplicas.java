@@ -48,7 +48,7 @@ public final class MissingReplicas implements ProblemSource {
             ? "Add a node, or cancel a drain with 'millrace cluster drain N --cancel'. The"
                 + " missing replicas are then added automatically."
                 + (" To accept fewer replicas, run 'millrace topic alter %s"
-                        + " --replication-factor %s'.")
+                        + " --replication-factor %s', and raise the factor again when the cluster grows.")
                     .formatted(topic.name(), fewest)
             : "Start the nodes that are down. The missing replicas are then added automatically.",
         "millrace cluster nodes",

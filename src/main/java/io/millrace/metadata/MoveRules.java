@@ -36,7 +36,7 @@ final class MoveRules {
             (topic, draft) -> Reassignment.completeIfDone(draft, election));
     return completed.count() > 0
         ? new Grant<>(completed.records(), done -> completed.count())
-        : begin(image, ReplicationFactorRules.grow(image), schedule.next(image));
+        : begin(image, ReplicationFactorRules.fit(image), schedule.next(image));
   }
 
   /** Completes the moves that waited for these replicas; reports of other epochs are ignored. */

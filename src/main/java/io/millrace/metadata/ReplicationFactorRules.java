@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The rules for the replication factors of topics. Only an operator lowers one, by altering the
- * topic or by a reassignment to fewer replicas. {@link Balancer} adds what partitions lack of it.
+ * The rules for the replication factors of topics. An automatic one follows the size of the
+ * cluster. Only an operator lowers any other, by altering the topic or by a reassignment to fewer
+ * replicas. {@link Balancer} adds what partitions lack of it.
  */
 final class ReplicationFactorRules {
   private ReplicationFactorRules() {}
@@ -92,15 +93,22 @@ final class ReplicationFactorRules {
         == 1;
   }
 
-  /** Raises the automatic factors to the number of brokers, up to the default. */
-  static List<MetadataRecord> grow(ClusterImage image) {
-    int factor = Math.min(Balancer.DEFAULT_REPLICAS, ReplicaPlacement.candidates(image).size());
+  /**
+   * Fits the automatic factors to the number of brokers, up to the default. They rise with brokers
+   * that can take replicas, and fall with those that an operator drains or forgets: one that is
+   * down lowers none. No replica is removed for this. A factor above the default is an operator's.
+   */
+  static List<MetadataRecord> fit(ClusterImage image) {
+    int least = Math.min(Balancer.DEFAULT_REPLICAS, ReplicaPlacement.candidates(image).size());
+    long kept = image.brokers().stream().filter(broker -> !broker.draining()).count();
     List<MetadataRecord> records = new ArrayList<>();
     for (TopicImage topic : image.topics()) {
+      int now = topic.replicationFactor();
       if (image.supports(Feature.SAFE_OPERATIONS)
           && topic.replicationGrows()
-          && topic.replicationFactor() < factor) {
-        records.add(new TopicReplicationChanged(topic.id(), factor, true, topic.placedByHand()));
+          && now <= Balancer.DEFAULT_REPLICAS) {
+        int factor = (int) Math.max(1, Math.min(kept, Math.max(least, now)));
+        changed(topic, factor, true, topic.placedByHand()).ifPresent(records::add);
       }
     }
     return records;

@@ -58,13 +58,47 @@ class ReplicationFactorTest {
   }
 
   @Test
+  void shouldFitOnlyAutomaticFactorsToAClusterThatShrinksAndGrows() {
+    // given
+    TopicName explicit = new TopicName("explicit");
+    cluster.start(1, 2, 3);
+    create(TOPIC, 4, -1);
+    create(explicit, 1, 3);
+
+    // when
+    cluster.drain(3, true).settle();
+
+    // then
+    assertThat(topic(TOPIC).replicationFactor()).isEqualTo(2);
+    assertThat(cluster.underReplicated()).as("the partition of the explicit one").isOne();
+    cluster.start(4).settle();
+    assertThat(topic(TOPIC).replicationFactor()).isEqualTo(3);
+    assertThat(replicaCounts(TOPIC)).containsOnly(3);
+    assertThat(cluster.underReplicated()).isZero();
+  }
+
+  @Test
+  void shouldKeepAnAutomaticFactorWhileANodeIsOnlyDown() {
+    // given
+    cluster.start(1, 2, 3);
+    create(TOPIC, 4, -1);
+
+    // when
+    rules.fence(new NodeId(3));
+    cluster.maintain();
+
+    // then
+    assertThat(topic(TOPIC).replicationFactor()).isEqualTo(3);
+    assertThat(cluster.underReplicated()).isEqualTo(4);
+  }
+
+  @Test
   void shouldLetInternalTopicsGrowAgainAfterTheyWereFittedToASmallerCluster() {
     // given
     cluster.start(1);
     create(InternalTopics.TRANSACTIONS, 3, -1);
     create(TOPIC, 3, -1);
     cluster.start(2, 3).settle().drain(2, true).drain(3, true).settle();
-    assertThat(cluster.underReplicated()).isEqualTo(6);
     alter(InternalTopics.TRANSACTIONS, 1);
     alter(TOPIC, 1);
     assertThat(cluster.underReplicated()).isZero();

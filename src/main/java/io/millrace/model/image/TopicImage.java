@@ -17,7 +17,7 @@ import java.util.Optional;
  * A topic in the metadata image: its partitions, ordered by number, and its settings.
  *
  * @param replicationGrows whether the topic was created with the automatic replication factor, so
- *     that it gets more replicas as brokers join
+ *     that it follows the number of brokers
  * @param replicationFactor the number of replicas that each partition is to have; they have fewer
  *     while brokers are lacking. Before {@link Feature#SAFE_OPERATIONS} it is not stored, and
  *     equals {@link #mostSettledReplicas}
