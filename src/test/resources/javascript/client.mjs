@@ -12,7 +12,7 @@ const numbers = (from, to) => Array.from({ length: to - from }, (_, i) => ({ key
 const headers = { Authorization: `Basic ${btoa(`${user}:${password}`)}`, 'Content-Type': 'application/json' };
 const created = [
   ['odd', { partitions: 1, settings: { 'message.timestamp.after.max.ms': '9223372036854775807' } }],
-  ['tokens', { partitions: 1 }],
+  ['tokens', { partitions: 1, settings: { 'message.id.window.ms': '0' } }],
   ['numbers', { partitions: 2 }],
   ['payments', { partitions: 2, settings: { 'message.id.window.ms': '5m' } }],
 ].map(([topic, body]) => fetch(`${url}/v1/topics/${topic}`, { method: 'POST', headers, body: JSON.stringify(body) }));

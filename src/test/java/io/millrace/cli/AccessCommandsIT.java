@@ -173,7 +173,10 @@ class AccessCommandsIT {
   @Test
   void shouldSayThatTheFirstAclShutsOthersOut() {
     // given
-    restartForAcls("allow.everyone.if.no.acl.found", "true");
+    broker.close();
+    broker =
+        new CommandBroker(
+            data, "security.mode", "report", "allow.everyone.if.no.acl.found", "true");
 
     // when, then
     assertThat(run("acl", "add", "ann", "read", "flights").lines())

@@ -307,7 +307,9 @@ final class TopicSplitIT {
     broker.done("queue", "set", "workers", "share.order=key", "--topic", "jobs");
     assertThat(broker.talk("topic", "split", "jobs", "--force").err())
         .contains("ordered queue 'workers'", "millrace topic alter --partitions 2 jobs");
-    assertThat(broker.done("group", "set", "workers", "share.order=")).contains("defaults");
+    assertThat(broker.done("group", "set", "workers", "share.order="))
+        .contains("settings of workers")
+        .doesNotContain("share.order");
 
     // when
     broker.split("jobs");

@@ -125,7 +125,17 @@ class ConsoleTasksIT {
             .map(JsonObject.class::cast)
             .toList();
     records.forEach(each -> each.getMap().keySet().removeAll(List.of("offset", "timestampMs")));
+    records.forEach(ConsoleTasksIT::removeId);
     return records;
+  }
+
+  /** Removes the header with the id that each write of the console has. */
+  private static void removeId(JsonObject record) {
+    List<?> headers =
+        record.getJsonArray("headers", new JsonArray()).stream()
+            .filter(each -> !((JsonObject) each).getString("name").equals("millrace.message.id"))
+            .toList();
+    record.put("headers", new JsonArray(headers));
   }
 
   private static void writeLike(String topic, int offset) {

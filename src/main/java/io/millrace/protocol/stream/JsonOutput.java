@@ -1,5 +1,6 @@
 package io.millrace.protocol.stream;
 
+import io.millrace.protocol.stream.message.PlainRecord;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
@@ -37,6 +38,11 @@ final class JsonOutput {
         comma = true;
         writeMember(field, value, target);
       }
+    }
+    // Clients send encoded records on, and only a value that is null deletes a key.
+    if (record instanceof PlainRecord plain && plain.getKey() != null && plain.getValue() == null) {
+      target.writeByte(',');
+      writeBytesMember(target, "value", null);
     }
   }
 
