@@ -226,7 +226,7 @@ public final class LatestRows {
         sent.add(change.offset());
       }
       boolean isSent =
-          shown != null && change.isTombstone()
+          (shown != null && change.isTombstone())
               ? isShownNow.getOrDefault(change.row(), shown.contains(change.row()))
               : sent.contains(change.offset()) || due.contains(change.offset());
       if (isSent) {
