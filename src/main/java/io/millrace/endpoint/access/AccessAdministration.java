@@ -1,7 +1,5 @@
 package io.millrace.endpoint.access;
 
-import io.millrace.model.access.User;
-
 import static io.millrace.model.access.Operation.ALTER;
 import static io.millrace.model.access.Operation.ALTER_CONFIGS;
 import static io.millrace.model.access.Operation.DESCRIBE;
@@ -25,6 +23,7 @@ import io.millrace.model.access.Permission;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.access.User;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
