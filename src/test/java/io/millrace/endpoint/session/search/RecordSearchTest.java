@@ -216,7 +216,14 @@ final class RecordSearchTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"GRÖSSE, true", "größe:ß, true", "größe:ss, false", "key:é, true", "key:e, false", "'a:\"Grösse\"', true"})
+  @CsvSource({
+    "GRÖSSE, true",
+    "größe:ß, true",
+    "größe:ss, false",
+    "key:é, true",
+    "key:e, false",
+    "'a:\"Grösse\"', true"
+  })
   void shouldFindWordsWhereverThePiecesOfAValueEnd(String word, boolean isFound) {
     for (int before = 16_350; before < 16_390; before++) {
       String value = " ".repeat(before) + "{\"größe\": \"ß\", \"a\":\"Grösse\"}";
