@@ -53,6 +53,7 @@ class RowsTest {
               Feature.FIRST_SUBSCRIPTIONS,
               Feature.FIRST_DELIVERIES,
               Feature.AUTOMATIC_ID_WINDOW,
+              Feature.AUTOMATIC_QUEUE_SETTINGS,
               TopicSettings.MESSAGE_ID_WINDOW_AUTOMATIC,
               Feature.STORED_LOCKS,
               Feature.SIEVES,

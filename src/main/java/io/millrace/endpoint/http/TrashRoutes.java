@@ -7,14 +7,15 @@ import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.TrashAdmin;
 import io.millrace.model.Feature;
 import io.millrace.model.Removal;
-import io.millrace.model.TopicName;
 import io.millrace.model.TrashListing;
+import io.millrace.model.access.Operation;
 import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
+import java.util.Optional;
 
 /** Routes that list and purge the trash of all nodes. */
 final class TrashRoutes implements HttpRoutes {
@@ -37,10 +38,13 @@ final class TrashRoutes implements HttpRoutes {
 
   private void list(RoutingContext context, ClientAccess access) {
     JsonReply.answer(
-        context, new TrashAdmin(admin, access).list(topic(context)).map(this::withRestored));
+        context,
+        new TrashAdmin(admin, access)
+            .list(topic(context))
+            .map(listing -> withRestored(listing, access)));
   }
 
-  private JsonObject withRestored(TrashListing listing) {
+  private JsonObject withRestored(TrashListing listing, ClientAccess access) {
     ClusterImage image = admin.clients().image();
     List<String> restored =
         listing.entries().stream()
@@ -49,8 +53,7 @@ final class TrashRoutes implements HttpRoutes {
             .distinct()
             .filter(
                 name ->
-                    image
-                        .topic(new TopicName(name))
+                    Optional.ofNullable(access.topic(Operation.DESCRIBE, name))
                         .filter(topic -> topic.createdVersion() == 0)
                         .isPresent())
             .toList();

@@ -13,8 +13,7 @@ public enum CloseCode {
   UNSUPPORTED_VERSION(4003, "Client and server share no protocol version: upgrade one of them."),
   HANDSHAKE_TIMEOUT(4004, "No hello came in time: send hello as the first message."),
   IDLE_TIMEOUT(4005, "The connection was idle for too long: send a ping every few minutes."),
-  SILENT_PEER(
-      4006, "The client did not answer pings, or its machine was unreachable: connect again."),
+  SILENT_PEER(4006, "The client did not answer pings: connect again."),
   FRAME_TOO_LARGE(4007, "A frame was larger than allowed: send smaller batches."),
   LIMIT_EXCEEDED(4008, "A limit of this server was exceeded: see the error before it."),
   GOING_AWAY(

@@ -8,7 +8,6 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.model.ErrorCode;
@@ -206,7 +205,7 @@ public final class SessionLoop implements AutoCloseable {
   }
 
   private boolean endsSoon(StreamSession session) {
-    return session.access(Needs.NOTHING, "").endsBy(time().wallClockMs() + 2 * MAX_REST_MS);
+    return session.accessEndsBy(time().wallClockMs() + 2 * MAX_REST_MS);
   }
 
   /** Has the next sweep visit a session. */

@@ -573,6 +573,11 @@ public final class StreamSession implements FrameHandler {
     return new ClientOrigin(clientId, peer);
   }
 
+  /** See {@link ClientAccess#endsBy}. */
+  boolean accessEndsBy(long timeMs) {
+    return access.endsBy(timeMs);
+  }
+
   /** The client's access for a message with these needs; made anew only if they have changed. */
   public ClientAccess access(Needs needs, String type) {
     access = access.with(needs, type);
