@@ -330,7 +330,9 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   /**
    * The position of each partition: the offset from which reading continues after the last record
-   * that was handled. It does not pass an unfinished write of a pipe.
+   * that was handled. It does not pass an unfinished write of a pipe. A table continues from its
+   * {@link #resumeToken}, since positions within its snapshot lead through the outdated records
+   * too.
    *
    * <p>Outside a group, the positions outlast {@link #unsubscribe} and {@link #close}. Before
    * {@link #subscribe} is complete, they are the offsets that it was given. With another start, the

@@ -30,6 +30,12 @@ export function onStreamEnd(client, topic) {
 /** @type {(partition: number, key: Row['key']) => string} */
 const rowId = (partition, key) => `${partition} ${typeof key} ${key}`;
 
+/**
+ * A row's key as a list names it: the string that its schema gives, or else as it is stored.
+ * @type {(row: Row & { keyJson?: unknown }) => Row['key']}
+ */
+const listedKey = (row) => (typeof row.keyJson === 'string' ? row.keyJson : row.key);
+
 /** @type {(keys: unknown) => void} */
 export const requireKeys = (keys) => void (keys == null || requireKind('keys', keys, listOf('strings', TEXT.fits)));
 
@@ -132,7 +138,8 @@ export class LiveTable extends EventTarget {
     if (this.#isClosed || (before?.size === wanted?.size && (keys ?? []).every((key) => before?.has(key)))) return;
     this.#keys = wanted;
     const kept = this.#keep();
-    for (const [id, { key }] of kept) if (wanted && !wanted.has(String(key))) kept.delete(id);
+    for (const [id, row] of kept) if (wanted && !wanted.has(String(listedKey(row)))) kept.delete(id);
+    this.error = null;
     this.#load();
     this.#changed();
   }
@@ -208,8 +215,8 @@ export class LiveTable extends EventTarget {
     for await (const record of part.reader) {
       if (record.key === null) continue;
       this.#partitions.add(record.partition);
-      if (record.value === null) part.rows.delete(rowId(record.partition, record.key));
-      else part.rows.set(rowId(record.partition, record.key), record);
+      if (record.value === null) part.rows.delete(rowId(record.partition, listedKey(record)));
+      else part.rows.set(rowId(record.partition, listedKey(record)), record);
       if (!this.#kept) this.#changed();
     }
     onStreamEnd(this.#client, this.#topic);
@@ -232,7 +239,8 @@ export class LiveTable extends EventTarget {
     }
     this.#beginLoading();
     this.#stop();
-    [this.#kept, this.error] = [new Map(), error];
+    // A refused list takes nothing from what the user may see.
+    [this.#kept, this.error] = [error.name === 'INVALID_REQUEST' ? this.#kept : new Map(), error];
     this.#settle?.(error);
     this.#changed();
     this.#recovery.onFailure(error);

@@ -4,7 +4,7 @@ export interface Position {
   partition: number;
   /** The next record to read. */
   offset: bigint;
-  /** Set while a table's snapshot is unfinished. A table with onReset that continues from here begins afresh. */
+  /** Set while a table's snapshot is unfinished. A table that continues from here needs onReset, and begins afresh. */
   isInSnapshot?: boolean;
 }
 
@@ -255,7 +255,7 @@ export interface Table<Item = ReceivedRecord> extends EventTarget {
   readonly ready: Promise<void>;
   /** True at the start, and during a reload. */
   readonly isLoading: boolean;
-  /** The reason why it has no rows, such as a missing topic. The table retries automatically. A lost connection is no error. */
+  /** The reason why it is not current, such as a missing topic. It then has no rows, unless only its list was refused. The table retries automatically. A lost connection is no error. */
   readonly error: Error | null;
   /** The row of a key. */
   get(key: string | Uint8Array): Item | undefined;

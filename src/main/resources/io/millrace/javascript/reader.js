@@ -103,7 +103,8 @@ export class Reader {
     this.#onGap = options.onGap?.bind(options) ?? gapLogger();
     this.#member = options.group ? new GroupMember(options, autoCommit, this.#positions, stream) : null;
     this.#table = options.start === 'table' ? new Table(options) : null;
-    if (this.#table && isInSnapshot && options.onReset) {
+    if (this.#table && isInSnapshot) {
+      if (!options.onReset) throw new TypeError('positions from within a snapshot need onReset; the resumeToken continues without it');
       // Offsets do not say where the snapshot ends, so the rest of it would come as the whole log.
       this.#beforeReset = { resumeToken: this.resumeToken, positions: this.positions.map((each) => ({ ...each, isInSnapshot })) };
       this.#table.restart('snapshot');

@@ -131,11 +131,11 @@ class ConsoleTasksIT {
 
   /** Removes the header with the id that each write of the console has. */
   private static void removeId(JsonObject record) {
-    List<?> headers =
-        record.getJsonArray("headers", new JsonArray()).stream()
-            .filter(each -> !((JsonObject) each).getString("name").equals("millrace.message.id"))
-            .toList();
-    record.put("headers", new JsonArray(headers));
+    List<?> headers = record.getJsonArray("headers", new JsonArray()).getList();
+    if (headers.removeIf(each -> ((Map<?, ?>) each).get("name").equals("millrace.message.id"))
+        && headers.isEmpty()) {
+      record.remove("headers");
+    }
   }
 
   private static void writeLike(String topic, int offset) {

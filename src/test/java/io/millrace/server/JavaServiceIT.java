@@ -420,8 +420,8 @@ class JavaServiceIT {
       // when
       traced.send(record).get();
       traced.sendTransaction(Transaction.of(List.of(record)));
-      assertThatThrownBy(() -> traced.send(record.withPartition(9)))
-          .isInstanceOf(StreamException.class);
+      assertThatThrownBy(() -> traced.send(record.withPartition(9)).get())
+          .hasCauseInstanceOf(StreamException.class);
 
       // then
       await(

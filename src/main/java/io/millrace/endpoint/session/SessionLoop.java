@@ -205,7 +205,7 @@ public final class SessionLoop implements AutoCloseable {
   }
 
   private boolean endsSoon(StreamSession session) {
-    return session.accessEndsBy(time().wallClockMs() + 2 * MAX_REST_MS);
+    return session.access.endsBy(time().wallClockMs() + 2 * MAX_REST_MS);
   }
 
   /** Has the next sweep visit a session. */

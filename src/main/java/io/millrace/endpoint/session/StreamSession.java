@@ -60,7 +60,7 @@ public final class StreamSession implements FrameHandler {
   private final SessionTransport transport;
   private final WireFormat format;
   private final String peer;
-  private ClientAccess access;
+  ClientAccess access;
   private final SessionStreams streams;
   public final Liveness liveness;
   public final SessionRouting routing = new SessionRouting(this);
@@ -571,11 +571,6 @@ public final class StreamSession implements FrameHandler {
   /** The client's identity, as coordinators see it. */
   public ClientOrigin origin() {
     return new ClientOrigin(clientId, peer);
-  }
-
-  /** See {@link ClientAccess#endsBy}. */
-  boolean accessEndsBy(long timeMs) {
-    return access.endsBy(timeMs);
   }
 
   /** The client's access for a message with these needs; made anew only if they have changed. */
