@@ -112,7 +112,9 @@ public final class JsonRecords implements AutoCloseable {
     target.writeByte('[');
     long count = 0;
     boolean ready = hasMore();
-    while (ready && count < maxRecords && target.writerIndex() - arrayStart < maxBytes) {
+    while (ready
+        && count < maxRecords
+        && (count == 0 || target.writerIndex() - arrayStart < maxBytes)) {
       if (count == 0) {
         writer.write(records.current(), target);
       } else if (!writeIfItFits(maxIndex, target)) {

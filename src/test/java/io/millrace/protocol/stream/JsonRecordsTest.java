@@ -20,6 +20,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class JsonRecordsTest {
   private static final long BUDGET = 1 << 20;
@@ -138,15 +139,16 @@ final class JsonRecordsTest {
     assertThat(messages).isEqualTo(4);
   }
 
-  @Test
-  void shouldEndAMessageWithTheRecordThatReachesTheBytes() {
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void shouldEndAMessageWithTheRecordThatReachesTheBytes(long maxBytes) {
     // given
     ByteBuffer batch = numbered(CompressionType.NONE, 0, 3);
 
     // when
     ByteBuf target = Unpooled.buffer();
     RecordsRange range =
-        new JsonRecords(batch, 0, BUDGET).writeBody("t", "id", 0, 0, 100, 2, target);
+        new JsonRecords(batch, 0, BUDGET).writeBody("t", "id", 0, 0, 100, maxBytes, target);
 
     // then
     assertThat(range.creditRecords()).isEqualTo(1);
