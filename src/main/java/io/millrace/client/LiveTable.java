@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A copy of the rows of a topic with {@code key.index.enable}, such as a cache in a service. It
  * follows every change. If it falls behind, it gets only the latest record of each changed key.
- * During a reload, and after an error, it shows the last complete rows. It retries automatically.
+ * During a reload or an outage, it shows the last complete rows. It has none while its topic is
+ * missing or may not be read. It retries automatically.
  *
  * <pre>{@code
  * LiveTable prices = millrace.table(TableQuery.of("prices"));
@@ -49,6 +50,13 @@ public final class LiveTable {
   /** The end of the error with which a node of release 0.10.0 refuses a long list. */
   private static final String LIST_REFUSED = "a query may have 2048 bytes";
 
+  /** The errors after which the rows no longer exist, or may no longer be shown. */
+  private static final Set<ErrorCode> WITHDRAWALS =
+      Set.of(
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          ErrorCode.AUTHENTICATION_FAILED);
+
   /** The listener of a table. Its methods must not block. */
   public interface Listener {
     /** A row of the complete table has changed. A record without a value has removed it. */
@@ -57,7 +65,7 @@ public final class LiveTable {
     /** The table is complete, at its start or after a reload. Any row may have changed. */
     default void onLoaded() {}
 
-    /** The subscription has failed, so the rows are not current until the next onLoaded. */
+    /** The subscription has failed, so the rows are old or gone until the next onLoaded. */
     default void onError(Throwable failure) {}
   }
 
@@ -347,6 +355,9 @@ public final class LiveTable {
           return;
         }
         hasFailed = true;
+        if (failure instanceof StreamException refusal && WITHDRAWALS.contains(refusal.code())) {
+          shown = new ConcurrentHashMap<>();
+        }
         var unused = close();
         pending = takeReady(Future.failedFuture(failure));
         loop.schedule(BACKOFF.delayMs(++failures), this::retry);

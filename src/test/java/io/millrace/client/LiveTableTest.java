@@ -20,6 +20,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Table objects, against brokers that say what the test wants: one for each subscription. */
 final class LiveTableTest {
@@ -30,7 +32,7 @@ final class LiveTableTest {
   private List<String> features = List.of(Features.FILTERS, Features.LATEST_ROWS);
   private ScriptedBroker broker;
   private long nextOffset;
-  private boolean hasTopic = true;
+  private ErrorCode refusal;
 
   private LiveTable open(TableQuery query) {
     LiveTable table = new LiveTable(loop, this::newConsumer, query);
@@ -67,8 +69,8 @@ final class LiveTableTest {
       return List.of();
     }
     int id = subscribe.getStreamId();
-    if (!hasTopic) {
-      return refusal(id, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic");
+    if (refusal != null) {
+      return refusal(id, refusal, "refused");
     } else if (String.valueOf(subscribe.getWhere()).length() > 2_048) {
       return refusal(
           id, ErrorCode.INVALID_REQUEST, "expected the end, since a query may have 2048 bytes");
@@ -177,16 +179,39 @@ final class LiveTableTest {
     assertThat(table.rows()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "UNKNOWN_TOPIC_OR_PARTITION, 0",
+    "TOPIC_AUTHORIZATION_FAILED, 0",
+    "AUTHENTICATION_FAILED, 0",
+    "INVALID_REQUEST, 1"
+  })
+  void shouldDropOnlyRowsThatAreGoneOrForbidden(ErrorCode error, int rowsLeft) {
+    // given
+    LiveTable table = open(TableQuery.of("t"));
+    send("a=1");
+    catchUp();
+
+    // when
+    refusal = error;
+    tell(new Gap(subscription().getStreamId(), "t", 0, nextOffset, -1L, "deleted"));
+    loop.runUntil(() -> events.contains("error"), 60_000);
+
+    // then
+    assertThat(events).containsExactly("loaded", "error");
+    assertThat(table.rows()).hasSize(rowsLeft);
+  }
+
   @Test
   void shouldReportAMissingTopicAndRetryUntilItIsClosed() {
     // given
-    hasTopic = false;
+    refusal = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     LiveTable table = open(TableQuery.of("t"));
     Future<Void> first = table.ready();
     loop.runUntil(first::isComplete, 60_000);
 
     // when
-    hasTopic = true;
+    refusal = null;
     loop.runFor(1_000);
     send("a=1");
     catchUp();
