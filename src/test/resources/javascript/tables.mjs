@@ -1,7 +1,10 @@
 // Table objects against a scripted broker: node tables.mjs. Run by JavaScriptPackageIT.
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
+import { mount } from './hooks.mjs';
 import { pass, should, states } from './scripted.mjs';
+
+const { useTable } = await import('../../../main/resources/io/millrace/javascript/react.js');
 
 const log = { topic: 't', topicId: 'AAAA', partition: 0, leaderEpoch: 0 };
 const shown = (table) => table.rows.map(({ key, value }) => `${key}=${value}`).sort();
@@ -54,6 +57,26 @@ await should('keep the rows of remaining keys while the list changes', async ({ 
   await table.ready;
   assert.deepEqual([shown(table), table.isLoading], [[], false]);
   table.close();
+});
+
+await should('keep the rows of useTable while its keys change, and not for another topic', async ({ client, last, welcome, tell }) => {
+  welcome();
+  const { results, render, unmount } = mount((options) => useTable(client, options), { topic: 't', keys: ['a'] });
+  await begin(tell, last('subscribeFiltered'), 'a=1', true);
+  await pass(16);
+  results.length = 0;
+  render({ topic: 't', keys: ['a', 'b'] });
+  await pass(16);
+  render({ topic: 't', keys: ['a', 'c'] });
+  await begin(tell, last('subscribeFiltered'), 'c=1');
+  await pass(16);
+  assert.deepEqual(new Set(results.map((table) => `${shown(table)} ${table.isLoading}`)), new Set(['a=1 true']));
+  await serve(tell, last('subscribeFiltered'), 'a=2', true);
+  await pass(16);
+  assert.deepEqual([shown(results.at(-1)), results.at(-1).isLoading], [['a=2', 'c=1'], false]);
+  render({ topic: 'other', keys: ['a', 'c'] });
+  assert.deepEqual(shown(results.at(-1)), []);
+  unmount();
 });
 
 await should('keep the last rows while a reset loads them again', async ({ client, last, welcome, tell }) => {
