@@ -107,6 +107,11 @@ final class Sample implements AutoCloseable {
     workload.write(2);
     workload.finish();
     killed.putAll(copiesAtRest());
+    // On a slow machine, the logs have synced those records themselves by now.
+    for (int left = 5; left > 0 && !killed.get(1).reliesOnJournal(); left--) {
+      workload.writeToJournal();
+      killed.putAll(copiesAtRest());
+    }
     assertThat(killed.get(1).reliesOnJournal())
         .as("only the journal has synced some records")
         .isTrue();

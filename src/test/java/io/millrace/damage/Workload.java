@@ -155,7 +155,7 @@ final class Workload {
   }
 
   /** Writes to two topics in one request, until only node 1's journal has synced the newest. */
-  private void writeToJournal() {
+  void writeToJournal() {
     if (nodes.isCluster()) {
       try (Admin admin = Nodes.admin(nodes, 1)) {
         JOURNALED.forEach(topic -> Await.until(() -> leadOnFirstNode(admin, topic)));
