@@ -232,7 +232,7 @@ final class ConsoleSessionsIT {
   @Test
   void shouldRestoreATopicFromTheObjectStore() throws Exception {
     // given
-    start("remote.storage.url", folder.resolve("bucket").toUri().toString(), "log.trash.ms", "0");
+    start("remote.storage.url", folder.resolve("bucket").toString(), "log.trash.ms", "0");
     command("topic alter pay --config remote.storage.enable=true");
     command("cluster backup --partial");
     broker.send("DELETE", "/v1/topics/pay", "");

@@ -64,6 +64,7 @@ final class GroupStreamSimulationTest {
 
     Worker(SessionFixture.Client client) {
       this.client = client;
+      client.transport.whenPinged = client.session::onSignOfLife;
       client.send(
           Subscribe.newBuilder()
               .setStreamId(1)
