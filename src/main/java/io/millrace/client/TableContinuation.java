@@ -41,7 +41,7 @@ final class TableContinuation {
   }
 
   /**
-   * The reason to read a table anew, if the message shows one. A damaged batch is none, because a
+   * The reason to read a table again, if the message shows one. A damaged batch is none, because a
    * new table would meet it again.
    */
   static @Nullable Doubt doubt(SpecificRecord message, ConsumerPositions received) {

@@ -17,7 +17,7 @@ public record SegmentReport(Map<PartitionId, Long> offsets) {
 
   private static final long WAIT_MS = 2_000;
 
-  /** Asks all nodes anew. */
+  /** Asks all nodes again. */
   public static Future<Reports<SegmentReport>> ask(NodeReportClient nodes, SegmentReport question) {
     return Reports.ask(
         (name, about) -> nodes.askAnew(name, about, WAIT_MS),

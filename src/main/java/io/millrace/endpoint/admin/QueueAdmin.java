@@ -424,7 +424,7 @@ public final class QueueAdmin {
                                     .unfinishedBelow(offsets.getOrDefault(each.partition(), 0L)))));
   }
 
-  /** Makes a queue without members begin anew at these offsets, all or none. */
+  /** Makes a queue without members begin again at these offsets, all or none. */
   Future<List<PartitionResult>> reset(String group, List<OffsetCommit> offsets) {
     Map<PartitionId, Long> starts = new HashMap<>();
     for (OffsetCommit each : offsets) {

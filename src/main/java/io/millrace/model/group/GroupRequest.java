@@ -306,9 +306,7 @@ public sealed interface GroupRequest<R extends GroupReply> {
   /** Returns the stored progress of a share group in all partitions that it has read. */
   record DescribeShareOffsets(String groupId) implements GroupRequest<GroupReply.ShareOffsets> {}
 
-  /**
-   * Makes a share group without members begin anew at these offsets; creates it if there is none.
-   */
+  /** Restarts a share group without members at these offsets; creates it if there is none. */
   record ResetShareOffsets(String groupId, Map<PartitionId, Long> startOffsets)
       implements GroupRequest<GroupReply.ShareOffsets> {}
 

@@ -20,7 +20,7 @@ public sealed interface SchemaRequest {
    * Deletes versions; answered with their numbers.
    *
    * @param version 0 for all
-   * @param permanent whether versions that are deleted already are removed for good
+   * @param permanent whether versions that are deleted already are removed permanently
    */
   record Delete(String subject, int version, boolean permanent) implements SchemaRequest {}
 

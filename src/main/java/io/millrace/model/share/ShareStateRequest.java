@@ -97,7 +97,7 @@ public sealed interface ShareStateRequest<R extends ShareStateReply> {
     }
   }
 
-  /** Makes the queue begin anew at these offsets. */
+  /** Makes the queue begin again at these offsets. */
   record Reset(String groupId, Map<PartitionId, Long> startOffsets)
       implements ShareStateRequest<ShareStateReply.Offsets> {
     @Override
