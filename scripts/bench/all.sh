@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures the figures of docs/reference/benchmarks.md, in about 50 minutes on two cores. Nothing else should run meanwhile.
-# After each case it updates scripts/bench/figures.tsv, and rewrites the page's tables, its chart and the README's figures from that file.
+# After each case it updates scripts/bench/figures.tsv, and rewrites the page's tables and its chart from that file.
 #
 #   scripts/bench/all.sh [CASE...]           all cases by default; the others keep their figures, if release and machine are the same
 #   scripts/bench/all.sh --short [CASE...]   one brief round, which only shows that the cases work; writes only below target/
@@ -124,7 +124,7 @@ prepare
 compile_publisher
 if [[ $form = short ]]; then
   mkdir -p "$tree"/docs/images
-  cp --parents README.md docs/reference/benchmarks.md scripts/bench/figures.tsv "$tree"
+  cp --parents docs/reference/benchmarks.md scripts/bench/figures.tsv "$tree"
 fi
 release=$(release)
 machine=$(machine)

@@ -3,7 +3,6 @@ package io.millrace.benchmarks;
 import io.millrace.benchmarks.Figures.Case;
 import io.millrace.benchmarks.Figures.Figure;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,7 +25,6 @@ record Pages(Figures figures) {
 
   private String part(String name) {
     return switch (name) {
-      case "headline" -> headline();
       case "release" -> release();
       case "Kafka", "NATS" -> advantagesOf(name);
       default -> {
@@ -39,23 +37,6 @@ record Pages(Figures figures) {
             .orElse("The case `" + name + "` has no figures for this release.");
       }
     };
-  }
-
-  private String headline() {
-    return ("The [benchmarks](docs/reference/benchmarks.md) of release %s ran on %s."
-            .formatted(figures.release(), figures.machine().split(" \\(|,", 2)[0]))
-        + find("throughput", Measure.THROUGHPUT)
-            .map(
-                it ->
-                    " Each second, %s records of 100 bytes pass from producer to consumer."
-                        .formatted(median(it.millrace())))
-            .orElse("")
-        + find("steady", Measure.CPU)
-            .map(
-                it ->
-                    " Under steady load, a broker uses %s times Kafka's CPU time."
-                        .formatted(median(it.ratio())))
-            .orElse("");
   }
 
   private String release() {
@@ -101,16 +82,5 @@ record Pages(Figures figures) {
       text.append(hasOther ? " " + it.other() + " | " + it.ratio() + " |" : "");
     }
     return text.toString();
-  }
-
-  private Optional<Figure> find(String name, Measure measure) {
-    return figures.find(name).stream()
-        .flatMap(each -> each.figures().stream())
-        .filter(it -> it.measure() == measure)
-        .findAny();
-  }
-
-  private static String median(String spread) {
-    return spread.split(" ", 2)[0];
   }
 }

@@ -16,7 +16,6 @@ public final class Publisher {
   static final String FIGURES = "scripts/bench/figures.tsv";
   static final String PAGE = "docs/reference/benchmarks.md";
   static final String CHART = "docs/images/benchmarks.svg";
-  static final String README = "README.md";
 
   private Publisher() {}
 
@@ -45,7 +44,6 @@ public final class Publisher {
     Pages pages = new Pages(figures);
     return Map.of(
         PAGE, pages.rewrite(Files.readString(project.resolve(PAGE))),
-        README, pages.rewrite(Files.readString(project.resolve(README))),
         CHART, Chart.draw(figures.beside("Kafka")));
   }
 

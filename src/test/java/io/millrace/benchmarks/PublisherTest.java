@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,15 +41,26 @@ class PublisherTest {
 
   @BeforeEach
   void copyThePublishedFiles() throws IOException {
-    for (String file :
-        List.of(Publisher.FIGURES, Publisher.PAGE, Publisher.CHART, Publisher.README)) {
+    for (String file : List.of(Publisher.FIGURES, Publisher.PAGE, Publisher.CHART)) {
       Files.createDirectories(project.resolve(file).getParent());
       Files.copy(Path.of(file), project.resolve(file));
     }
   }
 
   @Test
-  void shouldShowThePublishedFiguresInThePageTheChartAndTheReadme() throws IOException {
+  void shouldLeadTheReadmeWithFiguresThatThePageHas() throws IOException {
+    // when
+    String lead = Files.readString(Path.of("README.md")).split("\n## ", 2)[0];
+    List<String> figures =
+        Pattern.compile("\\d[\\d,.]*\\d").matcher(lead).results().map(MatchResult::group).toList();
+
+    // then
+    assertThat(figures).isNotEmpty();
+    assertThat(Path.of(Publisher.PAGE)).content().contains(figures);
+  }
+
+  @Test
+  void shouldShowThePublishedFiguresInThePageAndTheChart() throws IOException {
     Publisher.filesOf(Path.of(""))
         .forEach(
             (file, content) ->
@@ -84,7 +97,6 @@ class PublisherTest {
             "| one node | startup time, s | 2.00 (1.00-3.00) | 5.00 (4.00-6.00) | 0.40 (0.25-0.50) |",
             "| three nodes | startup time, s | 12.0 (9.00-15.0) | 10.0 | 1.20 (0.90-1.50) |");
     assertThat(project.resolve(Publisher.CHART)).content().contains(">0.40<", ">1.20<");
-    assertThat(project.resolve(Publisher.README)).content().contains("9.0.0 ran on 2 cores.");
   }
 
   @Test
