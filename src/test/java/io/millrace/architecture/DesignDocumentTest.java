@@ -109,6 +109,7 @@ class DesignDocumentTest {
       strings = {
         "DESIGN.md",
         "CONTRIBUTING.md",
+        "docs/internals/README.md",
         "docs/internals/checks.md",
         "docs/internals/design-notes.md",
         "docs/internals/fault-tests.md",
