@@ -2,7 +2,8 @@ package io.millrace.model;
 
 /**
  * The rule for where a reader starts in a partition. Subscriptions, tokens, groups and queues
- * gather the facts, and this class decides. {@code docs/start/concepts.md} has the same table.
+ * gather the facts, and this class decides. {@code docs/reference/start-positions.md} has the same
+ * table.
  *
  * <p>A reader gets every record that was written after it first asked for the topic, or a gap that
  * names it. Of a topic that is created later it gets all. So it does of one that is only newer than

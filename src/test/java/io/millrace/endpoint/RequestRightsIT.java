@@ -17,8 +17,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Compares the page about rights with those that the requests are registered with. */
@@ -30,14 +33,14 @@ class RequestRightsIT {
   void shouldShowTheRightsThatEachRequestNeeds() throws IOException {
     // given
     List<String> expected = new ArrayList<>();
-    addTable(expected, "Kafka API", KafkaRequests.needs());
-    addTable(expected, "message of the stream protocol", StreamRequests.needs());
-    expected.add("| HTTP request | needs |");
-    expected.add("|---|---|");
-    for (Resources.Request request : httpRequests()) {
-      expected.add(
-          "| `" + request.method() + " " + request.path() + "` | " + request.needs() + " |");
-    }
+    addTable(expected, "Kafka API", KafkaRequests.needs().entrySet());
+    addTable(expected, "message of the stream protocol", StreamRequests.needs().entrySet());
+    addTable(
+        expected,
+        "HTTP request",
+        httpRequests().stream()
+            .map(request -> Map.entry(request.method() + " " + request.path(), request.needs()))
+            .toList());
 
     // when
     List<String> shown =
@@ -50,10 +53,17 @@ class RequestRightsIT {
         .isEqualTo(expected);
   }
 
-  private static void addTable(List<String> lines, String title, Map<String, Needs> requests) {
-    lines.add("| " + title + " | needs |");
+  /** Adds a table with a row for each set of permissions. */
+  private static void addTable(
+      List<String> lines, String title, Collection<Map.Entry<String, Needs>> requests) {
+    Map<String, StringJoiner> rows = new TreeMap<>();
+    for (Map.Entry<String, Needs> request : requests) {
+      rows.computeIfAbsent(request.getValue().toString(), needs -> new StringJoiner(", "))
+          .add("`" + request.getKey() + "`");
+    }
+    lines.add("| needs | " + title + " |");
     lines.add("|---|---|");
-    requests.forEach((name, needs) -> lines.add("| `" + name + "` | " + needs + " |"));
+    rows.forEach((needs, names) -> lines.add("| " + needs + " | " + names + " |"));
   }
 
   private static List<Resources.Request> httpRequests() {

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The expectations of a group's only member, over several runs. Each run begins at the group's
- * commit, or else as "Where a reader starts" in {@code docs/start/concepts.md} says. Where the
- * application cannot know whether something was committed, both outcomes are right.
+ * commit, or else as {@code docs/reference/start-positions.md} says. Where the application cannot
+ * know whether something was committed, both outcomes are right.
  */
 final class GroupOracle extends StreamOracle {
   private static final int NONE = -1;
