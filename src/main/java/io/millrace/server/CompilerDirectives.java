@@ -18,6 +18,10 @@ import org.slf4j.LoggerFactory;
  * connection is set up by long chains of them. Inlined, they keep the optimizing compiler busy for
  * as long as a crowd arrives, and the code for its records waits behind them.
  *
+ * <p>It does the same for the layers that a batch passes through, from the socket to the disk and
+ * back. They run once for each batch, so inlining gains little, but it more than doubles the
+ * compiler's work in the first minute of a load. Code that runs for each record is still inlined.
+ *
  * <p>A broker adds them first of all, even before it has a logger. Parsing the command line already
  * makes the JDK's bytecode generator hot, and that is the costliest code to optimize.
  */
@@ -49,7 +53,23 @@ public final class CompilerDirectives {
        {match: "*.*", c2: {inline: [
         "-java/util/stream/*.*", "-io/vertx/core/impl/future/*.*",
         "-io/netty/channel/AbstractChannelHandlerContext.*",
-        "-io/netty/util/concurrent/DefaultPromise.*"]}}]
+        "-io/netty/util/concurrent/DefaultPromise.*",
+        "-io/millrace/bus/*.*", "-io/millrace/verticle/*.*", "-io/millrace/partition/*.*",
+        "-io/millrace/replication/*.*", "-io/millrace/quota/*.*",
+        "-io/millrace/log/segment/*.*", "-io/millrace/log/journal/*.*",
+        "-io/millrace/endpoint/Frame*.*", "-io/millrace/endpoint/kafka/Kafka*.*",
+        "-io/millrace/endpoint/session/Stream*.*", "-io/millrace/endpoint/session/Session*.*",
+        "-io/millrace/endpoint/session/handler/*.*", "-io/millrace/endpoint/session/read/*.*",
+        "-io/millrace/endpoint/session/feed/*.*", "-io/millrace/endpoint/session/tail/*.*",
+        "-io/vertx/core/impl/*.*", "-io/vertx/core/eventbus/*.*", "-sun/nio/ch/*.*",
+        "-io/netty/buffer/Adaptive*.*", "-io/netty/buffer/AbstractReferenceCountedByteBuf.*",
+        "-io/netty/util/Recycler*.*", "-io/netty/channel/ChannelOutboundBuffer.*",
+        "-io/netty/util/concurrent/SingleThreadEventExecutor.*",
+        "-org/apache/avro/specific/*.*", "-org/apache/avro/generic/*.*",
+        "-java/util/HashMap.putVal", "-java/util/HashMap.resize", "-java/util/HashMap.removeNode",
+        "-java/util/HashMap.computeIfAbsent", "-java/util/TreeMap.*",
+        "-java/util/concurrent/ConcurrentHashMap.putVal", "-java/util/concurrent/locks/*.*",
+        "-java/util/concurrent/ThreadPoolExecutor.*"]}}]
       """;
 
   private CompilerDirectives() {}
