@@ -50,7 +50,11 @@ function Page({parts: [section = 'overview', name, tab], query, turn}) {
   const one = section.slice(0, -1);
   const page = name && PAGES.includes(one) ? one : section;
   const isThere = PAGES.includes(page) || ON_DEMAND.includes(page);
-  useEffect(() => { if (isThere) load(page).then((file) => setLoaded({page, Shown: file.default}), () => setLoaded({page: 'lost'})); }, [page]);
+  useEffect(() => {
+    let isLeft = false;
+    if (isThere) load(page).then((file) => ({page, Shown: file.default}), () => ({page: 'lost'})).then((next) => isLeft || setLoaded(next));
+    return () => { isLeft = true; };
+  }, [page]);
   useEffect(() => later(() => PAGES.forEach((each) => load(each).catch(() => {})), REST_MS), []);
   if (!isThere) return html`<h1 tabindex="-1">Page not found</h1><p><a href="#/">Go to the overview</a></p>`;
   if (loaded.page === 'lost') return html`<h1 tabindex="-1">This page failed to load</h1><p>Reload it when this node is reachable.</p>`;

@@ -1,5 +1,5 @@
 // The settings of the brokers: each value with its source, changed for the cluster or for one node.
-import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, Table, Text, say} from './ui.js';
+import {html, useState, useAnswer, useSubmit, Awaited, Dialog, FOLLOW_MS, Failed, Missing, Table, Text, say} from './ui.js';
 import {request} from './api.js';
 import {bytes, duration, milliseconds} from './format.js';
 import {Deletes, ResetDeletes, usePreview} from './preview.js';
@@ -81,7 +81,7 @@ function Change({setting, nodes, close}) {
 }
 
 export default function Config() {
-  const {answer, error, again} = useAnswer(pathOf(''), 10000);
+  const {answer, error, again} = useAnswer(pathOf(''), FOLLOW_MS);
   const [search, setSearch] = useState('');
   const [withAll, setWithAll] = useState(false);
   const [change, setChange] = useState(null);

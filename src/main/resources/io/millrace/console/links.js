@@ -1,5 +1,5 @@
 // Links to other clusters: how far their mirrors are behind and why, and switching over to them.
-import {html, useEffect, useState, useAnswer, useSubmit, Awaited, Confirm, Copy, Dialog, Facts, Failed, Table, Text, TopicLink, Warn, linkAddress, say} from './ui.js';
+import {html, useEffect, useState, useAnswer, useFirst, useSubmit, Awaited, Confirm, Copy, Dialog, Facts, Failed, Table, Text, TopicLink, Warn, linkAddress, say} from './ui.js';
 import {behind} from './answers.js';
 import {request} from './api.js';
 import {UNKNOWN, ago, clock, count, plural} from './format.js';
@@ -44,9 +44,8 @@ const texts = (/** @type {string[]} */ ...labels) => labels.map((label, i) => [l
 
 /** @param {{title: string, rows: Json[], id: (row: Json) => string, columns: Columns}} props a section that is left out without rows */
 function Rows({title, rows, ...table}) {
-  const [limit, setLimit] = useState(PAGE);
-  return rows.length > 0 && html`<section class="above"><h2>${title}</h2><${Table} rows=${rows.slice(0, limit)} ...${table} />
-    ${rows.length > limit && html`<p class="more">${count(limit)} of ${count(rows.length)} shown. <button onClick=${() => setLimit(limit + 2 * PAGE)}>Show more</button></p>`}</section>`;
+  const [shown, more] = useFirst(rows, PAGE);
+  return rows.length > 0 && html`<section class="above"><h2>${title}</h2><${Table} rows=${shown} ...${table} />${more}</section>`;
 }
 
 /** @param {{link?: Json, close: () => void}} props without a link, one is created */

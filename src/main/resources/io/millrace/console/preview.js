@@ -1,5 +1,5 @@
 // The preview of what a change deletes, as the server counts it.
-import {html, useAnswer} from './ui.js';
+import {html, useAnswer, FOLLOW_MS} from './ui.js';
 import {request} from './api.js';
 import {bytes, count, plural} from './format.js';
 
@@ -30,14 +30,14 @@ function sentences(deletes) {
 }
 
 /**
- * Asks for a preview, again whenever the change is another one.
+ * Asks for a preview, and keeps it up to date.
  * @param {string | null} path null asks nothing
  * @param {Record<string, string | null>} [settings] the change; without it, the path is that of a preview
  * @returns {Preview} empty until the answer is there
  */
 export function usePreview(path, settings) {
   const ask = () => (settings ? request('PATCH', path, {settings, validateOnly: true}) : request('GET', path)).catch((/** @type {Error} */ error) => ({error}));
-  const {answer, stale} = useAnswer(path && `${path} ${JSON.stringify(settings)}`, 0, ask);
+  const {answer, stale} = useAnswer(path && `${path} ${JSON.stringify(settings)}`, FOLLOW_MS, ask);
   return (!stale && answer) || {};
 }
 

@@ -1,5 +1,5 @@
 // Quotas: what clients may use of each broker.
-import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Table, Text, say} from './ui.js';
+import {html, useState, useAnswer, useSubmit, Awaited, Dialog, FOLLOW_MS, Failed, Table, Text, say} from './ui.js';
 import {call} from './api.js';
 import {bytes, count} from './format.js';
 
@@ -63,7 +63,7 @@ function RemoveQuota({quota, close}) {
 }
 
 export default function Quotas() {
-  const {answer, error, again} = useAnswer('describeQuotas', 10000, call);
+  const {answer, error, again} = useAnswer('describeQuotas', FOLLOW_MS, call);
   const [changed, setChanged] = useState(null);
   const [removed, setRemoved] = useState(null);
   if (!answer) return html`<${Awaited} title="Quotas" error=${error} /><${Failed} error=${error} again=${again} />`;

@@ -1,5 +1,5 @@
 // Last resorts for a partition: giving up lost records, and aborting a transaction that no coordinator knows.
-import {html, Confirm, Dialog, Failed, Text, say, useAnswer} from './ui.js';
+import {html, Confirm, Dialog, FOLLOW_MS, Failed, Text, say, useAnswer} from './ui.js';
 import {request} from './api.js';
 import {count} from './format.js';
 
@@ -15,7 +15,7 @@ const post = (topic, action, body) => request('POST', `v1/topics/${encodeURIComp
 /** @param {Props} props */
 function AcceptLoss({topic, partition, close}) {
   const accept = async (/** @type {boolean} */ dryRun) => (await post(topic, 'accept-loss', {partition, dryRun})).partitions[0];
-  const {answer: plan, error} = useAnswer('plan', 0, () => accept(true));
+  const {answer: plan, error} = useAnswer('plan', FOLLOW_MS, () => accept(true));
   const title = `Accept the loss in partition ${partition}`;
   if (!plan?.accepted) {
     return (plan || error) && html`<${Dialog} title=${title} close=${close}>${plan && html`<p>No loss can be accepted. <${Text} of=${plan.text} /></p>`}<${Failed} error=${error} /><//>`;

@@ -1,5 +1,5 @@
 // Bringing back a deleted topic, or the deleted records of a topic into a new one.
-import {html, useAnswer, useState, useSubmit, Dialog, Failed, Missing, Table, Text, topicAddress} from './ui.js';
+import {html, useAnswer, useFirst, useState, useSubmit, Dialog, Failed, Missing, Table, Text, topicAddress} from './ui.js';
 import {call} from './api.js';
 import {ago, count, plural} from './format.js';
 
@@ -8,7 +8,7 @@ import {ago, count, plural} from './format.js';
 /** @typedef {{name: string, source: string, backupMs: string, groups: number, partitions: Range[], warnings: string[]}} Report */
 /** @typedef {ReturnType<typeof useAnswer>} Trash */
 
-const MAX_OFFERED = 8;
+const FIRST_OFFERED = 8;
 
 /** @type {[string, string, (range: Range) => unknown][]} */
 const RANGES = [
@@ -34,21 +34,20 @@ function offered({entries, restored = []}) {
   const oldestFirst = entries.filter((entry) => entry.restorable && !entry.topic.startsWith('__') && !(isWhole(entry) && restored.includes(entry.topic)))
     .sort((a, b) => Number(a.removedMs) - Number(b.removedMs));
   return [...new Map(oldestFirst.map((entry) => [entry.topic, entry])).values()]
-    .sort((a, b) => Number(isWhole(b)) - Number(isWhole(a)) || Number(b.removedMs) - Number(a.removedMs))
-    .slice(0, MAX_OFFERED);
+    .sort((a, b) => Number(isWhole(b)) - Number(isWhole(a)) || Number(b.removedMs) - Number(a.removedMs));
 }
 
 /** @param {{trash: Trash, choose: (entry: Entry) => void}} props */
 function InTrash({trash: {answer, error}, choose}) {
+  const [rows, more] = useFirst(answer ? offered(answer) : [], FIRST_OFFERED);
   if (!answer) return html`<${Failed} error=${error} />`;
-  const rows = offered(answer);
   /** @type {[string, string, (entry: Entry) => unknown][]} */
   const columns = [
     ['In the trash', '', (entry) => html`<button type="button" onClick=${() => choose(entry)}><${Text} of=${entry.topic} /></button>`],
     ['Deleted', '', (entry) => `${isWhole(entry) ? 'the topic' : 'records'}, ${ago(entry.removedMs)} ago`],
   ];
   return html`<${Missing} nodes=${answer.missingNodes} />
-    ${rows.length > 0 && html`<${Table} rows=${rows} id=${(/** @type {Entry} */ entry) => entry.topic} columns=${columns} />`}`;
+    ${rows.length > 0 && html`<${Table} rows=${rows} id=${(/** @type {Entry} */ entry) => entry.topic} columns=${columns} />`}${more}`;
 }
 
 /** @param {{report: Report, close: () => void}} props */

@@ -1,5 +1,5 @@
 // The schemas of the registry: their versions and differences, new ones, and deleting them.
-import {html, useState, useAnswer, useSubmit, Awaited, Confirm, Dialog, Facts, Failed, Table, Text, say} from './ui.js';
+import {html, useState, useAnswer, useSubmit, Awaited, Confirm, Dialog, FOLLOW_MS, Facts, Failed, Table, Text, say} from './ui.js';
 import {request} from './api.js';
 import {difference} from './diff.js';
 import {count, plural} from './format.js';
@@ -78,8 +78,8 @@ function Subject({name}) {
   const [drafts, setDrafts] = useState(false);
   const [deleted, setDeleted] = useState(null);
   const path = `${subjectPath(name)}/versions`;
-  const versions = useAnswer(path);
-  const {answer: s, error, again} = useAnswer(`${path}/${version}`);
+  const versions = useAnswer(path, FOLLOW_MS);
+  const {answer: s, error, again} = useAnswer(`${path}/${version}`, FOLLOW_MS);
   const other = useAnswer(compared && `${path}/${compared}`);
   const level = useAnswer(`registry/config/${encodeURIComponent(name)}?defaultToGlobal=true`).answer?.compatibilityLevel;
   const crumb = html`<p class="crumb"><a href="#/schemas">Schemas</a></p>`;
@@ -121,7 +121,7 @@ function FirstVersion({subjects, close}) {
 
 /** @param {{name?: string}} props */
 export default function Schemas({name}) {
-  const {answer, error, again} = useAnswer(name ? '' : PATH, 10000);
+  const {answer, error, again} = useAnswer(name ? '' : PATH, FOLLOW_MS);
   const [registers, setRegisters] = useState(false);
   if (name) return html`<${Subject} name=${name} />`;
   if (!answer) return html`<${Awaited} title="Schemas" error=${error} /><${Failed} error=${error} again=${again} />`;

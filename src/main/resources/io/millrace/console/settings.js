@@ -69,7 +69,7 @@ function Remove({topic, groups, what, close}) {
   const preview = usePreview(topicPath(topic.name, '/deletion-preview'));
   return html`<${Confirm} title=${what === 'records' ? 'Empty the topic' : 'Delete the topic'} name=${topic.name} label=${`Delete the ${what}`} run=${run} close=${close} isPending=${!preview.deletes && !preview.error}>
     <${Deletes} of=${preview} />
-    <p>They can be restored only while the trash or a backup still has them.</p>
+    <p>Records that are written until you confirm are deleted too. All can be restored only while the trash or a backup still has them.</p>
     ${topic.mirror && html`<p>Its link copies it again, unless the link is paused or the source no longer has it.</p>`}
     <p>${readers.length ? html`${plural(readers.length, 'group reads', 'groups read')} it now: ${readers.map((g, i) => html`${i > 0 && ', '}<${Text} of=${g.name} />`)}.` : 'No group reads it now.'} ${topic.recordsInPerSecond >= 1 && `${short(topic.recordsInPerSecond)} records per second are written to it.`}</p><//>`;
 }

@@ -1,5 +1,5 @@
 // Moving a group past one record of one partition.
-import {html, useState, Dialog, Failed, Text, recordAddress, say, useAnswer, useSubmit} from './ui.js';
+import {html, useState, Dialog, FOLLOW_MS, Failed, Text, recordAddress, say, useAnswer, useSubmit} from './ui.js';
 import {request} from './api.js';
 import {clock, count, plural} from './format.js';
 import {read} from './search.js';
@@ -43,7 +43,7 @@ export default function Skip({group, topic, partition, position, close}) {
   const [startOffset] = useState(now?.startOffset);
   // A link names the first offset that the group can still read.
   const [seen] = useState(now?.position && position === startOffset && BigInt(now.position) < BigInt(position) ? now.position : position);
-  const {answer: found, error: unread} = useAnswer(seen, 0, () => next({topic, partition, position: seen, startOffset}));
+  const {answer: found, error: unread} = useAnswer(seen, FOLLOW_MS, () => next({topic, partition, position: seen, startOffset}));
   const {submit, error} = useSubmit(async () => {
     await request('POST', `v1/groups/${encodeURIComponent(group.name)}/skip`, {topic, partition, position: seen, offset: found.offset});
     say(`Offset ${count(found.offset)} is skipped. Start the consumers again.`);

@@ -1,5 +1,5 @@
 // One topic: its figures, its partitions, and the tabs that have files of their own.
-import {html, useRef, useState, useAnswer, useLinked, Awaited, Copy, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, isForbidden, linkAddress, topicAddress} from './ui.js';
+import {html, useRef, useState, useAnswer, useFirst, useLinked, Awaited, Copy, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, isForbidden, linkAddress, topicAddress} from './ui.js';
 import {kept, recordCount, useGroups, useTopics} from './answers.js';
 import {socketUrl} from './api.js';
 import {Chart} from './chart.js';
@@ -52,7 +52,7 @@ export default function Topic({name, tab = 'records', query, turn}) {
     ${tab === 'groups' && groups && (groups.length ? html`<${GroupTable} groups=${groups} />` : html`<p class="empty">No group reads this topic.</p>`)}
     ${tab === 'settings' && t.settings && html`<${Settings} topic=${t} groups=${groups || []} again=${again} />`}
     ${erasing && html`<${OnDemand} file="erase" topic=${name} ...${erasing} close=${() => setErasing(null)} />`}
-    ${like && html`<${OnDemand} file="write" name=${name} partitions=${t.partitionCount} like=${like} close=${() => setLike(null)} />`}`;
+    ${like && !(like.id && isForbidden(unread)) && html`<${OnDemand} file="write" name=${name} partitions=${t.partitionCount} like=${like} close=${() => setLike(null)} />`}`;
 }
 
 /** What is written to each partition a second, from their ends in the last two answers. */
@@ -73,14 +73,14 @@ function Partitions({topic, query, again}) {
   const rates = useRates(topic);
   const missing = partitions.filter((p) => p.inSyncReplicas.length < Math.max(p.replicas.length, topic.replicationFactor));
   const away = missing[0]?.replicas.find((n) => !missing[0].inSyncReplicas.includes(n));
-  const unserved = partitions.filter((p) => p.error || (p.leader ?? null) === null);
+  const [unserved, moreUnserved] = useFirst(partitions.filter((p) => p.error || (p.leader ?? null) === null), 10);
   const blocked = partitions.filter((p) => p.blockingTransaction);
   return html`<${Chart} title="Records per second" of="topic:${topic.name}" format=${short} height=${120} />
     <p class="soft lead">${missing.length ? html`${plural(missing.length, 'partition')} under-replicated. <a href="#/why?about=${away === undefined ? `topic+${encodeURIComponent(topic.name)}` : `node+${away}`}">Why</a>` : unserved.length === 0 && 'Every replica is in sync.'}</p>
     ${blocked.map((p) => html`<p class="note">Consumers with read_committed wait in partition ${p.partition} at ${count(p.lastStableOffset)}, for the transaction <${Text} of=${p.blockingTransaction.transactionalId || `of producer ${p.blockingTransaction.producerId}`} />${p.blockingTransaction.ageMs >= 0 && `, open for ${duration(p.blockingTransaction.ageMs)}`}. ${topic.mirror ? 'Only the source can end it.' : p.blockingTransaction.transactionalId ? html`<a href="#/transactions">Abort it…</a>`
       : html`<button class="quiet" onClick=${() => setRepair({partition: p.partition, startOffset: p.lastStableOffset})}>Abort it…</button>`}</p>`)}
-    ${unserved.slice(0, 10).map((p) => html`<p class="note">Partition ${p.partition} is offline. <a href="#/why?about=partition+${topic.name}+${p.partition}">Why</a>
-      <button class="quiet" onClick=${() => setRepair({partition: p.partition})}>Accept the loss…</button></p>`)}
+    ${unserved.map((p) => html`<p class="note">Partition ${p.partition} is offline. <a href="#/why?about=partition+${topic.name}+${p.partition}">Why</a>
+      <button class="quiet" onClick=${() => setRepair({partition: p.partition})}>Accept the loss…</button></p>`)}${moreUnserved}
     ${repair && html`<${OnDemand} file="repair" topic=${topic.name} ...${repair} close=${() => { setRepair(null); again(); }} />`}
     <${Table} rows=${partitions} id=${(p) => p.partition} columns=${[
       ['Partition', 'w6', (p) => p.partition],

@@ -3,13 +3,15 @@ import {h, render} from './lib/preact.js';
 import {useEffect, useRef, useState} from './lib/hooks.js';
 import htm from './lib/htm.js';
 import {later, request} from './api.js';
-import {UNKNOWN, ago} from './format.js';
+import {UNKNOWN, ago, count} from './format.js';
 import {oneLine, toBase64} from './value.js';
 
 export const html = htm.bind(h);
 export {render, useEffect, useRef, useState};
 
 const RETRY_MS = 2000;
+/** How often a page asks again, so that it follows changes and the end of a permission. */
+export const FOLLOW_MS = 5000;
 
 /** @type {(error?: {status?: number, name?: string}) => boolean} */
 export const isForbidden = (error) => error?.status === 401 || /AUTHORIZATION_FAILED|^403/.test(error?.name ?? '');
@@ -172,7 +174,8 @@ export function OnDemand({file, ...props}) {
 
 /** What a form does when it is sent, and the error if that fails. A form that waits is not sent twice. */
 export function useSubmit(run) {
-  const [error, setError] = useState(null);
+  const [error, show] = useState(null);
+  const setError = (problem) => show(problem && Object.assign(problem, {retriable: false, isOfAction: true})); // nothing sends a form again
   const busy = useRef(false);
   const isShown = useRef(true);
   useEffect(() => () => { isShown.current = false; }, []);
@@ -182,8 +185,9 @@ export function useSubmit(run) {
     busy.current = true;
     try {
       await run();
+      setError(null);
     } catch (problem) {
-      if (isShown.current) setError(Object.assign(problem, {retriable: false, isOfAction: true})); // nothing sends a form again
+      if (isShown.current) setError(problem);
       else sayFailed(problem);
     }
     busy.current = false;
@@ -244,7 +248,19 @@ export function Table({rows, id = (row) => row.name, columns, sort, set}) {
  * The mark of a place where a list is not complete, with the way to the rest.
  * @param {{label: string, more: () => void, children: unknown, disabled?: boolean}} props
  */
-export const More = ({label, more, children, disabled}) => html`<p class="more">${children} <button disabled=${disabled} onClick=${more}>${label}</button></p>`;
+export const More = ({label, more, children, disabled}) => html`<p class="more">${children} <button type="button" disabled=${disabled} onClick=${more}>${label}</button></p>`;
+
+/**
+ * The first rows of a long list, and the mark that leads to the others.
+ * @template T
+ * @param {T[]} rows
+ * @param {number} first how many are shown at first
+ * @returns {[T[], unknown]}
+ */
+export function useFirst(rows, first) {
+  const [limit, setLimit] = useState(first);
+  return [rows.slice(0, limit), rows.length > limit && html`<${More} label="Show more" more=${() => setLimit(limit + 200)}>${count(limit)} of ${count(rows.length)} shown.<//>`];
+}
 
 export const Warn = ({when = true, children}) => html`<span class=${when ? 'warn' : ''}>${children}</span>`;
 

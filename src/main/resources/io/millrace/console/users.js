@@ -1,5 +1,5 @@
 // Users, what ACLs allow them, and why somebody may do something or not.
-import {html, useState, useAnswer, useSubmit, Awaited, Confirm, Dialog, Failed, Table, Text, Warn, say, sayFailed} from './ui.js';
+import {html, useState, useAnswer, useSubmit, Awaited, Confirm, Dialog, FOLLOW_MS, Failed, Table, Text, Warn, say, sayFailed} from './ui.js';
 import {call} from './api.js';
 import {plural} from './format.js';
 
@@ -61,7 +61,7 @@ function Rights({again}) {
   const field = (name) => ({value: acl[name], onInput: (e) => { setAcl({...acl, [name]: e.target.value}); setReply({}); }});
   const choice = (name, all) => html`<select aria-label=${name} ...${field(name)}>${all.map((one) => html`<option value=${one}>${words(one)}</option>`)}</select>`;
   const named = acl.resourceType === 'CLUSTER' ? {...acl, resourceName: 'kafka-cluster'} : acl;
-  const run = (ask) => async () => setReply(await ask().catch((error) => ({error})));
+  const run = (ask) => async () => setReply(await ask().catch((error) => ({error: Object.assign(error, {retriable: false})})));
   const explain = run(async () => {
     const {allowed, rule, acl: by} = await call('explainAccess', {...named, host: '127.0.0.1'});
     return {text: `${allowed ? 'Yes' : 'No'}: ${by ? inWords(by) : {SUPER_USER: 'an administrator may do everything', NO_ACL: 'it has no ACL'}[rule] || 'no ACL allows it'}.`};
@@ -72,7 +72,8 @@ function Rights({again}) {
     await requireEffect(entry);
     await call('changeAcls', {acls: [entry]});
     again();
-    return {text: `From now on ${inWords(entry)}.`};
+    say(`From now on ${inWords(entry)}.`);
+    return {};
   });
   return html`<form class="bar" onSubmit=${(e) => { e.preventDefault(); explain(); }}>
       <label><span>May</span><input placeholder="ann" aria-label="user" required ...${field('user')} /></label>${choice('operation', OPERATIONS)}${choice('resourceType', TYPES)}
@@ -82,11 +83,11 @@ function Rights({again}) {
 }
 
 export default function Users() {
-  const {answer, error, again} = useAnswer('describeAccess', 10000, call);
+  const {answer, error, again} = useAnswer('describeAccess', FOLLOW_MS, call);
   const [password, setPassword] = useState(null);
   const [remove, setRemove] = useState(null);
   if (!answer) return html`<${Awaited} title="Users" error=${error} /><${Failed} error=${error} again=${again} />`;
-  const withdraw = (acl) => call('changeAcls', {acls: [acl], delete: true}).then(again, sayFailed);
+  const withdraw = (acl) => call('changeAcls', {acls: [acl], delete: true}).then(() => { say(`Removed: ${inWords(acl)}.`); again(); }, sayFailed);
   return html`<div class="title"><h1 tabindex="-1">Users</h1><button class="main" onClick=${() => setPassword({})}>Create a user</button></div>
     <${Failed} error=${error} />
     ${answer.users.length === 0 ? html`<p class="empty">There is no user. With <code>security.mode=enforce</code> all clients must authenticate.</p>` : html`<${Table} rows=${answer.users} columns=${[
@@ -101,6 +102,6 @@ export default function Users() {
         [' ', 'num', (a) => html`<button class="quiet" aria-label="Remove: ${inWords(a)}" onClick=${() => withdraw(a)}>Remove</button>`],
       ]} />`}</section>
     ${password && html`<${Password} user=${password.user} close=${() => { setPassword(null); again(); }} />`}
-    ${remove && html`<${Confirm} title="Delete the user" name=${remove.name} label="Delete the user" close=${() => { setRemove(null); again(); }} run=${() => call('deleteUser', {name: remove.name})}>
+    ${remove && html`<${Confirm} title="Delete the user" name=${remove.name} label="Delete the user" close=${() => { setRemove(null); again(); }} run=${async () => { await call('deleteUser', {name: remove.name}); say(`${remove.name} is deleted.`); }}>
       <p><strong>Its connections are closed.</strong> Its ACLs are kept.</p><//>`}`;
 }

@@ -16,6 +16,8 @@ import {readOne} from './search.js';
 
 /** @type {Record<string, string>} */
 const FORMS = {text: 'text', schema: 'JSON by its schema', base64: 'bytes in Base64'};
+/** The server gives each write its own. */
+const ID_HEADER = 'millrace.message.id';
 const NEW = {stored: {key: null, value: '', headers: []}, shown: {}};
 
 /** @param {Uint8Array} bytes */
@@ -109,12 +111,12 @@ function useWriteIds() {
   };
 }
 
-/** @param {{name: string, partitions: number, stored: Json, shown: Json, hasSchema?: boolean, close: () => void}} props */
-function WriteForm({name, partitions, stored, shown, hasSchema, close}) {
+/** @param {{name: string, partitions: number, stored: Json, shown: Json, hasSchema?: boolean, hasKeySchema?: boolean, close: () => void}} props */
+function WriteForm({name, partitions, stored, shown, hasSchema, hasKeySchema, close}) {
   /** @type {Json[]} */
-  const all = stored.headers;
+  const all = stored.headers.filter((/** @type {Json} */ header) => header.name !== ID_HEADER);
   const firstLines = all.filter(isLine).map((header) => `${header.name}: ${header.value}`).join('\n');
-  const [key, setKey] = useState(() => partOf(stored, 'key', shown.isKeyDecoded ? shown.key : undefined));
+  const [key, setKey] = useState(() => ({...partOf(stored, 'key', shown.isKeyDecoded ? shown.key : undefined), ...(hasKeySchema && {as: 'schema'})}));
   const [value, setValue] = useState(() => ({...partOf(stored, 'value', isEncodable(shown) ? shown.value : undefined), ...(hasSchema && {as: 'schema'})}));
   const [lines, setLines] = useState(firstLines);
   const [dropped, setDropped] = useState(all.filter((header) => header.name === 'traceparent'));
@@ -126,11 +128,11 @@ function WriteForm({name, partitions, stored, shown, hasSchema, close}) {
     const typed = lines.split('\n').filter((/** @type {string} */ line) => line.trim()).map(headerOf);
     const headers = lines === firstLines ? kept : [...typed, ...kept.filter((header) => !isLine(header))];
     const isEdited = (/** @type {Part} */ part) => part.as === 'schema' && !isUnchanged(part);
-    const encodes = isEdited(key) || (!deletes && isEdited(value));
+    const encodes = (key.text !== '' && isEdited(key)) || (!deletes && isEdited(value));
     // A write that encodes one part encodes the other too.
     const given = (/** @type {'key' | 'value'} */ which, /** @type {Part} */ part) => encodes && part.as === 'schema' ? {[which]: part.text} : member(stored, which, part);
     const query = encodes ? `?${isEncodable(shown) ? `schemaId=${shown.schemaId}` : 'encode=schema'}` : '';
-    const record = {...given('key', key), ...(deletes ? {value: null} : given('value', value)), headers, ...(partition && {partition: Number(partition)})};
+    const record = {...(key.text ? given('key', key) : member(stored, 'key', key)), ...(deletes ? {value: null} : given('value', value)), headers, ...(partition && {partition: Number(partition)})};
     const {results: [result]} = await request('POST', `v1/topics/${encodeURIComponent(name)}/records${query}`, record, {idempotencyKey: idOf(query + JSON.stringify(record))});
     window.dispatchEvent(new Event('written'));
     say(`Written to partition ${result.partition}, offset ${count(result.baseOffset)}.`);
@@ -140,7 +142,7 @@ function WriteForm({name, partitions, stored, shown, hasSchema, close}) {
   const toggle = (/** @type {Json} */ header) => setDropped(all.filter((each) => dropped.includes(each) !== (each === header)));
   return html`<${Dialog} title="Write a record to ${name}" close=${close} wide><form class="stack" onSubmit=${submit}>
     <div class="two"><label><span>Key</span><input value=${key.text} onInput=${typing((text) => setKey({...key, text}))} autofocus spellcheck="false" autocomplete="off" /></label>
-      <${FormChoice} label="Key is" part=${key} set=${setKey} offered=${Object.keys(FORMS).filter((as) => as !== 'schema' || shown.isKeyDecoded)} /></div>
+      <${FormChoice} label="Key is" part=${key} set=${setKey} offered=${Object.keys(FORMS).filter((as) => as !== 'schema' || shown.isKeyDecoded || hasKeySchema)} /></div>
     <div class="two"><label><span>Partition</span><select value=${partition} onChange=${typing(setPartition)}><option value="">by its key</option>${Array.from({length: partitions}, (_, p) => html`<option value=${p}>${p}</option>`)}</select></label>
       <${FormChoice} label="Value is" part=${value} set=${setValue} offered=${Object.keys(FORMS).filter((as) => as !== 'schema' || !shown.schemaId || isEncodable(shown))} /></div>
     <label><span>Value</span><textarea rows="7" value=${value.text} disabled=${deletes} onInput=${typing((text) => setValue({...value, text}))} spellcheck="false"></textarea><small>${deletes ? 'A tombstone: compacted topics and tables delete this key.' : aboutValue(value, shown)}</small></label>
@@ -154,10 +156,9 @@ function WriteForm({name, partitions, stored, shown, hasSchema, close}) {
 export default function Write({like, ...props}) {
   const {answer, error} = useAnswer(like.id ?? 'new', 0, async () => {
     if (!like.id) {
-      const subject = `${props.name}-value`;
       // A user who may not list the schemas chooses the form.
-      const subjects = await request('GET', `registry/subjects?subjectPrefix=${encodeURIComponent(subject)}`).catch(() => []);
-      return {...NEW, hasSchema: subjects.includes(subject)};
+      const subjects = await request('GET', `registry/subjects?subjectPrefix=${encodeURIComponent(props.name)}-`).catch(() => []);
+      return {...NEW, hasSchema: subjects.includes(`${props.name}-value`), hasKeySchema: subjects.includes(`${props.name}-key`)};
     }
     const [stored, shown] = await Promise.all(['none', 'schema'].map((by) => readOne(props.name, like.partition, like.offset, by)));
     return {stored, shown};

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.LongRun;
 import io.millrace.testing.SettingPairs;
@@ -10,6 +11,7 @@ import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +80,18 @@ final class ConsoleRulesIT {
               && e.getBoundingClientRect().top >= 0 && e.getBoundingClientRect().bottom <= innerHeight)\
             """
                 .formatted(Json.encode(selector), Json.encode(text)));
+  }
+
+  /** Lets the next request with this method fail that is no preview. */
+  private static void loseNext(String method) {
+    var unused =
+        page.eval(
+            """
+        { const reach = fetch;
+          window.fetch = (url, how) => how?.method !== '%s' || how.body.includes('validateOnly') ? reach(url, how)
+            : (window.fetch = reach, Promise.reject(new TypeError('lost'))); } 0\
+        """
+                .formatted(method));
   }
 
   @Test
@@ -269,5 +283,220 @@ final class ConsoleRulesIT {
 
     // then
     awaitInWindow("#said", "This is version 1 already");
+  }
+
+  @Test
+  void shouldResetTheOffsetsOfAQueue() throws Exception {
+    // given
+    create("jobs", 1);
+    write("jobs", "k", 0, 10);
+    StartedQueue.in(broker, "workers", "jobs");
+    console.visit("#/groups/workers");
+    console.click("Reset offsets…");
+    console.fill("dialog label:nth-child(2) select", "latest");
+    page.awaitText("10 records would be skipped");
+
+    // when
+    write("jobs", "k", 10, 13);
+    console.click("Reset 1 offset");
+
+    // then
+    awaitInWindow("#said", "1 offset reset.");
+    assertThat(broker.get("/v1/groups/workers").getString("lag")).isEqualTo("3");
+  }
+
+  @Test
+  void shouldKeepThePreviewOfADeletionUpToDate() throws Exception {
+    // given
+    create("emptied", 2);
+    write("emptied", "k#", 0, 10);
+    console.visit("#/topics/emptied/settings");
+    console.click("Empty the topic…");
+    page.awaitText("about 10 records");
+
+    // when
+    write("emptied", "k#", 10, 13);
+
+    // then
+    page.awaitText("about 13 records");
+  }
+
+  @Test
+  void shouldDropAnErrorOnceItsFormSucceeds() throws Exception {
+    // given
+    broker.post("/registry/subjects/draft-value/versions", "{\"schema\":\"\\\"int\\\"\"}");
+    console.visit("#/schemas/draft-value");
+    console.click("Try a new version");
+    console.fill("textarea", "\"long\"");
+    loseNext("POST");
+    console.click("Check compatibility");
+    awaitInWindow(".failed", "not responding");
+
+    // when
+    console.click("Check compatibility");
+
+    // then
+    page.awaitText("The schema is compatible.");
+    var unused = page.await("!document.querySelector('.failed')");
+  }
+
+  @Test
+  void shouldShowAVersionThatSomebodyElseRegisters() throws Exception {
+    // given
+    broker.post("/registry/subjects/shared-value/versions", "{\"schema\":\"\\\"int\\\"\"}");
+    console.visit("#/schemas/shared-value");
+    page.awaitText("\"int\"");
+
+    // when
+    broker.post("/registry/subjects/shared-value/versions", "{\"schema\":\"\\\"long\\\"\"}");
+
+    // then
+    page.awaitText("\"long\"");
+  }
+
+  @Test
+  void shouldLeadToEveryTopicInTheTrash() throws Exception {
+    // given
+    for (int i = 0; i < 12; i++) {
+      create("trashed-" + i, 1);
+      write("trashed-" + i, "k", 0, 1);
+      broker.send("DELETE", "/v1/topics/trashed-" + i, "");
+    }
+    Await.until(
+        "all are in the trash", () -> broker.get("/v1/trash").encode().contains("trashed-11"));
+    console.visit("#/topics");
+
+    // when
+    console.click("Restore a topic…");
+    console.click("Show more");
+
+    // then
+    page.awaitText("trashed-0");
+    console.assertUsable("trash");
+  }
+
+  @Test
+  void shouldLeadToEventsBehindManyOthers() throws Exception {
+    // given
+    for (int i = 0; i < 110; i++) {
+      create("one-of-many-" + i, 1);
+    }
+
+    // when
+    console.visit("#/why");
+    console.click("Show more");
+
+    // then
+    var unused = page.await("document.querySelectorAll('.events li').length >= 110");
+  }
+
+  @Test
+  void shouldStayOnItsPageWhenAnEarlierOneLoadsLate() {
+    // given
+    page.send(
+        "Fetch.enable",
+        JsonObject.of("patterns", List.of(JsonObject.of("urlPattern", "*/links.js"))));
+    console.visit("#/links");
+    var unused = page.await("document.title.startsWith('Links')");
+    console.visit("#/why");
+    page.awaitText("Current problems");
+
+    // when
+    page.send("Fetch.disable", new JsonObject());
+    unused =
+        page.eval(
+            "import(new URL('links.js', document.querySelector('script').src)).then(() => new Promise(requestAnimationFrame))");
+
+    // then
+    page.awaitText("Current problems");
+  }
+
+  @Test
+  void shouldWriteAKeyWithItsSchemaAndACopyAsANewRecord() throws Exception {
+    // given
+    create("keyed", 1);
+    for (String part : List.of("key", "value")) {
+      broker.post(
+          "/registry/subjects/keyed-" + part + "/versions", "{\"schema\":\"\\\"long\\\"\"}");
+    }
+    console.visit("#/topics/keyed");
+    console.click("Write a record");
+    console.fill("dialog input", "7");
+    console.fill("dialog textarea", "12");
+    console.click("Write");
+    awaitInWindow("#said", "offset 0.");
+    console.visit("#/topics/keyed/records?open=0:0");
+
+    // when
+    console.click("Write one like it");
+    page.awaitText("Written as it is stored.");
+    console.click("Write");
+    awaitInWindow("#said", "offset 1.");
+    console.click("Write a record");
+    console.fill("dialog input", "7");
+    var unused = page.eval("document.querySelector('dialog [type=checkbox]').click()");
+    console.click("Write");
+
+    // then
+    awaitInWindow("#said", "offset 2.");
+    assertThat(broker.get("/v1/topics/keyed/records?decode=schema").getJsonArray("records"))
+        .extracting(each -> ((JsonObject) each).getValue("keyJson"))
+        .containsExactly("7", "7", "7");
+  }
+
+  @Test
+  void shouldShowTheRecordsOfAPartitionThatIsAdded() throws Exception {
+    // given
+    create("growing", 1);
+    write("growing", "k", 0, 1);
+    console.visit("#/topics/growing");
+    awaitRows(1);
+
+    // when
+    broker.send("PATCH", "/v1/topics/growing", "{\"partitions\":2}");
+    broker.post("/v1/topics/growing/records", "{\"partition\":1,\"value\":\"in the new one\"}");
+
+    // then
+    page.awaitText("in the new one");
+  }
+
+  @Test
+  void shouldSayWhatHasBecomeOfAUserAndItsAcl() {
+    // given
+    console.visit("#/users");
+    console.click("Create a user");
+    console.fill("dialog input", "visitor");
+    console.fill("dialog [type=password]", "a secret of visitor");
+    console.click("Create");
+    console.fill("[aria-label=user]", "visitor");
+    console.fill("[aria-label=name]", "orders");
+    console.click("Allow");
+
+    // when // then
+    console.click("Remove: visitor may read topic orders");
+    awaitInWindow("#said", "Removed: visitor may read topic orders.");
+    assertThat(console.text("main")).doesNotContain("From now on");
+    var unused =
+        page.eval(
+            "[...document.querySelectorAll('tr')].find((r) => r.textContent.startsWith('visitor')).querySelector('td:last-child button').click()");
+    console.confirm("visitor", "Delete the user");
+    awaitInWindow("#said", "visitor is deleted.");
+  }
+
+  @Test
+  void shouldPromiseNoRetryOfAnAction() throws Exception {
+    // given
+    create("unreached", 1, "retention.ms", "86400000");
+    console.visit("#/topics/unreached/settings");
+    console.click("Change retention.ms");
+    page.awaitText("Reset to default");
+
+    // when
+    loseNext("PATCH");
+    console.click("Reset to default");
+
+    // then
+    awaitInWindow("dialog .failed", "not responding");
+    assertThat(console.text("dialog .failed")).doesNotContain("Retrying");
   }
 }

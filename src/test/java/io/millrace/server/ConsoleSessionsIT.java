@@ -16,6 +16,8 @@ import io.vertx.core.net.NetClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,6 +34,24 @@ final class ConsoleSessionsIT {
   private static final String SECRET = "only-for-readers";
   private static final String PASSWORD = "a secret of ann";
   private static final String TICKET = "Object.values(sessionStorage)[0]";
+
+  /** Pages, each with the resource that it needs, and a text that it then shows. */
+  private static final List<String> PAGES =
+      List.of(
+          "overview hidden hidden",
+          "topics hidden hidden",
+          "topics/hidden/settings hidden retention.ms",
+          "schemas hidden hidden-value",
+          "schemas/hidden-value hidden double",
+          "groups group:billing billing",
+          "groups/billing group:billing Time lag",
+          "why?about=group+billing group:billing Nothing is known to be wrong",
+          "transactions transactional-id:ledger ledger",
+          "nodes cluster: is the controller",
+          "links cluster: There is no link",
+          "users cluster: describe topic pay",
+          "quotas cluster: user bob",
+          "config cluster: max.connections");
 
   @TempDir private Path folder;
   private GuardedBroker broker;
@@ -142,6 +162,39 @@ final class ConsoleSessionsIT {
       command("acl remove ann read pay");
       awaitGone(SECRET);
     }
+  }
+
+  @Test
+  void shouldEmptyEveryPageWhenItsPermissionEnds() throws Exception {
+    // given
+    start(
+        "transaction.state.log.num.partitions",
+        "1",
+        "share.coordinator.state.topic.num.partitions",
+        "1");
+    broker.post("/registry/subjects/hidden-value/versions", "{\"schema\":\"\\\"double\\\"\"}");
+    broker.post("/v1/groups/billing/positions", "{\"topic\":\"hidden\",\"to\":\"earliest\"}");
+    broker.openTransaction("ledger", "pay", 1).close(Duration.ZERO);
+    command("quota set --user bob producer_byte_rate=1000");
+    console.logIn("ann", PASSWORD);
+    List<String> kept = new ArrayList<>();
+
+    // when
+    for (String each : PAGES) {
+      String[] words = each.split(" ", 3);
+      command("acl add ann all " + words[1]);
+      console.visit("#/" + words[0]);
+      page.awaitText(words[2]);
+      command("acl remove ann all " + words[1]);
+      try {
+        awaitGone(words[2]);
+      } catch (AssertionError e) {
+        kept.add(words[0]);
+      }
+    }
+
+    // then
+    assertThat(kept).isEmpty();
   }
 
   @Test
