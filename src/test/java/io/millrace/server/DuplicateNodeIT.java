@@ -32,8 +32,10 @@ final class DuplicateNodeIT {
       nodes.begin(3, "cluster.seeds", nodes.seed(1), "node.id", "2");
 
       // then
-      Await.until("why names it", () -> why(nodes).contains("the same node.id as node 2"));
-      assertThat(why(nodes)).contains(":" + nodes.settings(3).get("cluster.bus.port"));
+      String named =
+          ":%s cannot join, because it has the same node.id as node 2"
+              .formatted(nodes.settings(3).get("cluster.bus.port"));
+      Await.until("why names it", () -> why(nodes).contains(named));
       nodes.stop(List.of(3));
       Await.until("why forgets it", () -> !why(nodes).contains("the same node.id"));
     }
