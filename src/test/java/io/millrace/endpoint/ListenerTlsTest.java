@@ -1,6 +1,7 @@
 package io.millrace.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cluster.ClusterTls;
@@ -101,5 +102,24 @@ class ListenerTlsTest {
               early -> assertThat(early).contains("tls.certificate.file expires at"),
               late -> assertThat(late).contains("tls.certificate.file expired at"));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, expired at", "false, is not valid before"})
+  void shouldNotReplaceAValidCertificateByOneThatPeersRefuse(boolean isLate, String reason) {
+    // given: the dates of the new one lie within those of the old one
+    X509Certificate old = ListenerTls.keyPair(settings("server", "server", "key")).certificate("");
+    X509Certificate next = ListenerTls.keyPair(settings("leaf", "leaf", "key")).certificate("");
+    ManualTime time = new ManualTime();
+    long nowMs = isLate ? next.getNotAfter().getTime() + 1 : next.getNotBefore().getTime() - 1;
+    time.advanceMs(nowMs - time.wallClockMs());
+    CertificateExpiry expiry = new CertificateExpiry("tls.certificate.file", time);
+    expiry.check(old);
+
+    // when // then
+    assertThatThrownBy(() -> expiry.check(next))
+        .hasMessageContainingAll("tls.certificate.file", reason);
+    time.advanceMs(isLate ? old.getNotAfter().getTime() + 1 - nowMs : 1);
+    assertThatCode(() -> expiry.check(next)).doesNotThrowAnyException();
   }
 }
