@@ -155,6 +155,16 @@ final class DeletionOptions {
           "an unknown amount in %s of its partitions, which did not answer"
               .formatted(preview.uncountedPartitions()));
     }
-    return String.join(", ", parts);
+    return String.join(", ", parts) + when(preview);
+  }
+
+  private static String when(DeletionPreview preview) {
+    return preview.laterRecords() == 0
+        ? ""
+        : String.format(
+            Locale.ROOT,
+            "; %,d of these records now, and %,d later, as retention deletes only whole segments",
+            preview.records() - preview.laterRecords(),
+            preview.laterRecords());
   }
 }

@@ -4,12 +4,16 @@ import io.millrace.model.DeletionPreview;
 import io.millrace.model.TopicName;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.CheckUndo;
+import io.millrace.protocol.stream.message.DeletionsForecast;
+import io.millrace.protocol.stream.message.ForecastDeletions;
 import io.millrace.protocol.stream.message.NewStart;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Previewed;
+import io.millrace.protocol.stream.message.TopicPreview;
 import io.millrace.protocol.stream.message.UndoChecked;
 import io.vertx.core.Future;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -23,8 +27,10 @@ import java.util.Map;
 public final class PreviewsAdmin {
   private final AdminRequests.OfFeature requests;
   private final AdminRequests.OfFeature undo;
+  private final AdminRequests.OfFeature forecasts;
 
   PreviewsAdmin(AdminRequests requests) {
+    this.forecasts = requests.requiring(Features.DELETION_FORECASTS, "forecasts of deletions");
     this.undo = requests.requiring(Features.UNDO_CHECKS, "checks of the trash");
     this.requests = requests.requiring(Features.PREVIEWS, "previews of deletions");
   }
@@ -44,7 +50,7 @@ public final class PreviewsAdmin {
         id -> new PreviewDeletion(id, topic.value(), starts),
         true,
         Previewed.class,
-        PreviewsAdmin::previews);
+        reply -> previews(reply.getTopics()));
   }
 
   /**
@@ -70,15 +76,32 @@ public final class PreviewsAdmin {
   }
 
   private Future<List<DeletionPreview>> ofSettings(String topic, Map<String, String> changes) {
-    return requests.ask(
-        id -> new PreviewSettings(id, topic, changes),
-        true,
-        Previewed.class,
-        PreviewsAdmin::previews);
+    return forecasts
+        .areSupported()
+        .compose(
+            supported ->
+                supported
+                    ? forecasts.ask(
+                        id -> new ForecastDeletions(id, topic, changes),
+                        true,
+                        DeletionsForecast.class,
+                        PreviewsAdmin::forecast)
+                    : requests.ask(
+                        id -> new PreviewSettings(id, topic, changes),
+                        true,
+                        Previewed.class,
+                        reply -> previews(reply.getTopics())));
   }
 
-  private static List<DeletionPreview> previews(Previewed reply) {
-    return reply.getTopics().stream()
+  private static List<DeletionPreview> forecast(DeletionsForecast reply) {
+    Iterator<Long> later = reply.getLaterRecords().iterator();
+    return previews(reply.getTopics()).stream()
+        .map(each -> each.withLaterRecords(later.next()))
+        .toList();
+  }
+
+  private static List<DeletionPreview> previews(List<TopicPreview> topics) {
+    return topics.stream()
         .map(
             each ->
                 new DeletionPreview(

@@ -3,11 +3,13 @@ package io.millrace.endpoint.admin;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.report.Reports;
 import io.millrace.bus.report.SegmentReport;
+import io.millrace.model.DeletionPreview;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -29,8 +31,17 @@ final class LaterDeletions {
     }
   }
 
-  /** Their number by topic, without the topics of which a leader does not answer. */
-  Future<Map<String, Long>> count(NodeReportClient nodes) {
+  /** The previews with their number, except for a topic of which a leader does not answer. */
+  Future<List<DeletionPreview>> addTo(List<DeletionPreview> previews, NodeReportClient nodes) {
+    return count(nodes)
+        .map(
+            later ->
+                previews.stream()
+                    .map(each -> each.withLaterRecords(later.getOrDefault(each.topic(), 0L)))
+                    .toList());
+  }
+
+  private Future<Map<String, Long>> count(NodeReportClient nodes) {
     Map<PartitionId, Long> offsets = new HashMap<>();
     cuts.forEach((id, cut) -> offsets.put(id, cut.firstKept()));
     return cuts.isEmpty()

@@ -47,7 +47,6 @@ public final class PreviewAdmin {
   private final AdminServices services;
   private final NodeSettings settings;
   private final ClientAccess access;
-  private final LaterDeletions later = new LaterDeletions();
 
   /** A change of one topic: of its settings, or by the offset at which each partition begins. */
   private record Change(TopicImage topic, RetentionChange retention, IntToLongFunction start) {}
@@ -96,11 +95,6 @@ public final class PreviewAdmin {
         .map(this::withoutHiddenNames);
   }
 
-  /** The records in this object's preview of settings that go only later, by topic. */
-  public Future<Map<String, Long>> laterRecords() {
-    return later.count(services.clients().reports());
-  }
-
   /** Finds the reasons why the trash would not keep records of a topic that are deleted now. */
   public Future<List<String>> undoWarnings(String name, Operation right) {
     return undoWarnings(access.requireTopic(right, name));
@@ -144,7 +138,8 @@ public final class PreviewAdmin {
                         each.localBytes(),
                         each.storedBytes(),
                         each.compacts(),
-                        each.uncountedPartitions()))
+                        each.uncountedPartitions(),
+                        each.laterRecords()))
         .sorted(Comparator.comparing(DeletionPreview::topic))
         .toList();
   }
@@ -191,18 +186,19 @@ public final class PreviewAdmin {
     Future<Iterator<OffsetResult>> starts = offsets(localStarts);
     Future<Iterator<OffsetResult>> young = offsets(youngEnough);
     return Future.all(logs, starts, young)
-        .map(
+        .compose(
             answered -> {
+              LaterDeletions later = new LaterDeletions();
               Iterator<LogsReply.Result> described = logs.result().results().iterator();
               List<DeletionPreview> previews = new ArrayList<>();
               for (Change change : changes) {
-                DeletionPreview preview = sum(change, described, starts.result(), young.result());
+                DeletionPreview preview =
+                    sum(change, described, starts.result(), young.result(), later);
                 if (preview.records() > 0 || preview.storedBytes() > 0 || preview.isIncomplete()) {
                   previews.add(preview);
                 }
               }
-
-              return previews;
+              return later.addTo(previews, services.clients().reports());
             });
   }
 
@@ -218,7 +214,8 @@ public final class PreviewAdmin {
       Change change,
       Iterator<LogsReply.Result> logs,
       Iterator<OffsetResult> localStarts,
-      Iterator<OffsetResult> youngEnough) {
+      Iterator<OffsetResult> youngEnough,
+      LaterDeletions later) {
     RetentionChange retention = change.retention();
     long records = 0;
     long localBytes = 0;

@@ -7,7 +7,6 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Map;
 
 /** The JSON form of what a change would delete. */
 final class PreviewJson {
@@ -15,26 +14,14 @@ final class PreviewJson {
 
   private PreviewJson() {}
 
-  /**
-   * @param admin the one that has made the previews
-   */
-  static Future<JsonObject> of(List<DeletionPreview> previews, PreviewAdmin admin) {
-    return admin.laterRecords().map(later -> of(previews, later));
-  }
-
-  private static JsonObject of(List<DeletionPreview> previews, Map<String, Long> later) {
+  static JsonObject of(List<DeletionPreview> previews) {
     long bytes =
         previews.stream().anyMatch(DeletionPreview::isIncomplete)
             ? UNKNOWN
             : previews.stream().mapToLong(each -> each.localBytes() + each.storedBytes()).sum();
     return new JsonObject()
         .put("deletesBytes", JsonReply.number(bytes))
-        .put(
-            "deletes",
-            new JsonArray(
-                previews.stream()
-                    .map(each -> topic(each, later.getOrDefault(each.topic(), 0L)))
-                    .toList()));
+        .put("deletes", new JsonArray(previews.stream().map(PreviewJson::topic).toList()));
   }
 
   /**
@@ -48,7 +35,7 @@ final class PreviewJson {
         previews.isEmpty()
             ? Future.succeededFuture(List.of())
             : admin.undoWarnings(previews.get(0).topic(), right);
-    return of(previews, admin).compose(json -> warnings.map(all -> withWarnings(json, all)));
+    return warnings.map(all -> withWarnings(of(previews), all));
   }
 
   /** Adds further warnings to a preview. */
@@ -60,7 +47,8 @@ final class PreviewJson {
             preview.getJsonArray("warnings", new JsonArray()).copy().addAll(new JsonArray(more)));
   }
 
-  private static JsonObject topic(DeletionPreview preview, long laterRecords) {
+  private static JsonObject topic(DeletionPreview preview) {
+    long laterRecords = preview.laterRecords();
     JsonObject json =
         new JsonObject()
             .put("topic", preview.topic())

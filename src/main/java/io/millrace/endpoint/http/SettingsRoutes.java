@@ -73,7 +73,6 @@ final class SettingsRoutes implements HttpRoutes {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "nothing to change: expected \"settings\"");
     }
-    PreviewAdmin previewer = new PreviewAdmin(admin, broker, access);
     JsonReply.answer(
         context,
         new SettingsAdmin(admin, access)
@@ -82,9 +81,9 @@ final class SettingsRoutes implements HttpRoutes {
             .compose(
                 reply ->
                     validateOnly
-                        ? previewer
+                        ? new PreviewAdmin(admin, broker, access)
                             .ofClusterSettings(node(context).isEmpty() ? settings : Map.of())
-                            .compose(previews -> PreviewJson.of(previews, previewer))
+                            .map(PreviewJson::of)
                             .map(reply::mergeIn)
                         : Future.succeededFuture(reply)));
   }

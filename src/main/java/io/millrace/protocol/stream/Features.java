@@ -186,6 +186,9 @@ public final class Features {
   /** The server knows forcePartitions. */
   public static final String FORCE_PARTITIONS = "forcePartitions";
 
+  /** The server knows forecastDeletions. */
+  public static final String DELETION_FORECASTS = "deletionForecasts";
+
   /** The server knows describeSplits. */
   public static final String SPLIT_BOUNDARIES = "splitBoundaries";
 

@@ -44,6 +44,7 @@ import io.millrace.protocol.stream.message.DeleteOffsets;
 import io.millrace.protocol.stream.message.DeleteRecords;
 import io.millrace.protocol.stream.message.DeleteTopic;
 import io.millrace.protocol.stream.message.DeleteUser;
+import io.millrace.protocol.stream.message.DeletionsForecast;
 import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeBackup;
 import io.millrace.protocol.stream.message.DescribeCluster;
@@ -71,6 +72,7 @@ import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.ForcePartitions;
 import io.millrace.protocol.stream.message.ForceRestore;
+import io.millrace.protocol.stream.message.ForecastDeletions;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.GetHistory;
 import io.millrace.protocol.stream.message.GetHistoryBetween;
@@ -372,6 +374,8 @@ public enum MessageType {
   UNDO_CHECKED(UndoChecked.class, 0xe5687e2c93810998L),
   PREVIEW_DELETION(PreviewDeletion.class, 0x35f66c0d7143be0aL),
   PREVIEW_SETTINGS(PreviewSettings.class, 0xe76eb6a5616e9a36L),
+  FORECAST_DELETIONS(ForecastDeletions.class, 0xb53a209ecc76d781L),
+  DELETIONS_FORECAST(DeletionsForecast.class, 0xb7ec12c6a74f7324L),
   PREVIEWED(Previewed.class, 0x86955dd17e13bf64L),
   REBALANCE_CLUSTER(RebalanceCluster.class, 0x6c3d1a72f4efca95L),
   CLUSTER_REBALANCED(ClusterRebalanced.class, 0x5c6ce6622d1a9eadL),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.report.SegmentReport;
 import io.millrace.endpoint.admin.PartitionExtent.Span;
+import io.millrace.model.DeletionPreview;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
@@ -38,7 +39,14 @@ class LaterDeletionsTest {
                 new NodeReportClient.NodeReports(
                     Map.of(LEADER, new JsonObject(bases.encode())), List.of()));
 
+    List<DeletionPreview> previews =
+        List.of(
+            new DeletionPreview("orders", 100, 0, 0, false, 0),
+            new DeletionPreview("silent", 100, 0, 0, false, 0));
+
     // when // then
-    assertThat(later.count(nodes).result()).isEqualTo(Map.of("orders", 50L + 5));
+    assertThat(later.addTo(previews, nodes).result())
+        .map(DeletionPreview::laterRecords)
+        .containsExactly(50L + 5, 0L);
   }
 }

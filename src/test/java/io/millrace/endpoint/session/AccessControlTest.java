@@ -52,6 +52,8 @@ class AccessControlTest {
           "'type':'previewDeletion','topic':'?'",
           "'type':'previewSettings','topic':'?','settings':{}",
           "'type':'previewSettings','settings':{}",
+          "'type':'forecastDeletions','topic':'?','settings':{}",
+          "'type':'forecastDeletions','settings':{}",
           "'type':'restoreTopic','topic':'no name'",
           "'type':'restoreRecords','topic':'no name'",
           "'type':'listTrash','topic':'?'",

@@ -140,6 +140,7 @@ final class ConnectionHandlers {
                 Features.RESTORE,
                 Features.STORE_CLAIMS,
                 Features.PREVIEWS,
+                Features.DELETION_FORECASTS,
                 Features.RESTORE_RECORDS,
                 Features.MESSAGE_IDS,
                 Features.SPLITS,

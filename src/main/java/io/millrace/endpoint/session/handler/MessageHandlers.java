@@ -94,6 +94,7 @@ import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.ForcePartitions;
 import io.millrace.protocol.stream.message.ForceRestore;
+import io.millrace.protocol.stream.message.ForecastDeletions;
 import io.millrace.protocol.stream.message.GetHistory;
 import io.millrace.protocol.stream.message.GetHistoryBetween;
 import io.millrace.protocol.stream.message.GetLatest;
@@ -368,6 +369,10 @@ public final class MessageHandlers implements MessageDispatcher {
         PreviewSettings.class,
         Needs.to(ALTER_CONFIGS, TOPIC).or(ALTER_CONFIGS, CLUSTER).and(DESCRIBE, TOPIC),
         PreviewHandlers::settings);
+    add(
+        ForecastDeletions.class,
+        Needs.to(ALTER_CONFIGS, TOPIC).or(ALTER_CONFIGS, CLUSTER).and(DESCRIBE, TOPIC),
+        PreviewHandlers::forecast);
     add(DescribeSettings.class, Needs.to(DESCRIBE_CONFIGS, CLUSTER), SettingsHandlers::describe);
     add(AlterSettings.class, Needs.to(ALTER_CONFIGS, CLUSTER), SettingsHandlers::alter);
     add(DescribeLinks.class, LinkAdmin.TO_DESCRIBE, LinkHandlers::describe);

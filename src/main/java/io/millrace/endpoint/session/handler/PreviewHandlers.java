@@ -7,11 +7,14 @@ import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.DeletionPreview;
 import io.millrace.model.access.Operation;
 import io.millrace.protocol.stream.message.CheckUndo;
+import io.millrace.protocol.stream.message.DeletionsForecast;
+import io.millrace.protocol.stream.message.ForecastDeletions;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Previewed;
 import io.millrace.protocol.stream.message.TopicPreview;
 import io.millrace.protocol.stream.message.UndoChecked;
+import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,17 +28,30 @@ final class PreviewHandlers {
     message.getStarts().forEach(start -> starts.put(start.getPartition(), start.getOffset()));
     return new Call<>(
         () -> admin(loop, access).ofRecords(message.getTopic(), starts),
-        previews -> reply(message.getRequestId(), previews));
+        previews -> new Previewed(message.getRequestId(), topics(previews)));
   }
 
   static Call<?> settings(SessionLoop loop, PreviewSettings message, ClientAccess access) {
-    PreviewAdmin admin = admin(loop, access);
     return new Call<>(
-        () ->
-            message.getTopic().isEmpty()
-                ? admin.ofClusterSettings(message.getSettings())
-                : admin.ofTopicSettings(message.getTopic(), message.getSettings()),
-        previews -> reply(message.getRequestId(), previews));
+        () -> ofSettings(admin(loop, access), message.getTopic(), message.getSettings()),
+        previews -> new Previewed(message.getRequestId(), topics(previews)));
+  }
+
+  static Call<?> forecast(SessionLoop loop, ForecastDeletions message, ClientAccess access) {
+    return new Call<>(
+        () -> ofSettings(admin(loop, access), message.getTopic(), message.getSettings()),
+        previews ->
+            new DeletionsForecast(
+                message.getRequestId(),
+                topics(previews),
+                previews.stream().map(DeletionPreview::laterRecords).toList()));
+  }
+
+  private static Future<List<DeletionPreview>> ofSettings(
+      PreviewAdmin admin, String topic, Map<String, String> settings) {
+    return topic.isEmpty()
+        ? admin.ofClusterSettings(settings)
+        : admin.ofTopicSettings(topic, settings);
   }
 
   static Call<?> undo(SessionLoop loop, CheckUndo message, ClientAccess access) {
@@ -48,19 +64,17 @@ final class PreviewHandlers {
     return new PreviewAdmin(loop.admin(), loop.settings(), access);
   }
 
-  private static Previewed reply(long requestId, List<DeletionPreview> previews) {
-    return new Previewed(
-        requestId,
-        previews.stream()
-            .map(
-                each ->
-                    new TopicPreview(
-                        each.topic(),
-                        each.records(),
-                        each.localBytes(),
-                        each.storedBytes(),
-                        each.compacts(),
-                        each.uncountedPartitions()))
-            .toList());
+  private static List<TopicPreview> topics(List<DeletionPreview> previews) {
+    return previews.stream()
+        .map(
+            each ->
+                new TopicPreview(
+                    each.topic(),
+                    each.records(),
+                    each.localBytes(),
+                    each.storedBytes(),
+                    each.compacts(),
+                    each.uncountedPartitions()))
+        .toList();
   }
 }
