@@ -1,4 +1,4 @@
-// The applications of StoriesIT. Each line of the input is a call of Application.java, and each line of the output a result or an event.
+// The applications of StoriesIT. Each line of the input is a call of Application.java or TableApplication.java, and each line of the output a result or an event.
 import { createInterface } from 'node:readline';
 import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
 
@@ -15,6 +15,7 @@ class Application {
   #reader;
   #iterator;
   #loop;
+  #table;
   #isStopping = false;
 
   constructor(id) {
@@ -105,6 +106,27 @@ class Application {
     if (group) return;
     if (savesPositions) this.#saved = positions.length ? { offsets: JSON.parse(JSON.stringify(positions)) } : null;
     else this.#saved = resumeToken && { resumeToken };
+  }
+
+  show({ topic, keys, where, ticket }) {
+    this.#client = new Millrace(this.#url, ticket ? { ticket } : {});
+    this.#table = this.#client.table(topic, { keys, where, creditBytes: 100 });
+    this.#table.addEventListener('change', () => this.#tellRows());
+  }
+
+  #tellRows() {
+    const { error, rows } = this.#table;
+    if (error) tell('failed', this.#id, String(error));
+    else tell('rows', this.#id, Object.fromEntries(rows.map(({ partition, key, value }) => [`${partition}/${key}`, value])));
+  }
+
+  setKeys(keys) {
+    this.#table.setKeys(keys);
+  }
+
+  async awaitRows() {
+    await this.#table.ready;
+    this.#tellRows();
   }
 
   close() {

@@ -42,7 +42,7 @@ final class JavaApplication implements Application {
     this.listener = listener;
   }
 
-  private static <T> T await(Future<T> future) throws TimeoutException {
+  static <T> T await(Future<T> future) throws TimeoutException {
     return future.await(Await.LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 

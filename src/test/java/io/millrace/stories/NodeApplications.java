@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 /**
  * Applications with the JavaScript client, all in one process of Node. Calls, their results and
@@ -29,6 +30,7 @@ final class NodeApplications implements AutoCloseable {
   private final AtomicInteger lastId = new AtomicInteger();
   private final Map<Integer, CompletableFuture<Object>> calls = new ConcurrentHashMap<>();
   private final Map<Integer, Application.Listener> listeners = new ConcurrentHashMap<>();
+  private final Map<Integer, TableApplication.Listener> tables = new ConcurrentHashMap<>();
 
   NodeApplications() throws IOException {
     process =
@@ -76,8 +78,22 @@ final class NodeApplications implements AutoCloseable {
               line.getLong(5),
               line.getString(6));
       case "reset" -> listener.onReset();
+      case "rows" -> tables.get(id).onRows(() -> toTexts(line.getJsonObject(2)));
+      case "failed" -> tables.get(id).onEnd(line.getString(2));
       default -> listener.onEnd(line.getString(2));
     }
+  }
+
+  private static Map<String, String> toTexts(JsonObject members) {
+    return members.fieldNames().stream()
+        .collect(Collectors.toMap(name -> name, members::getString));
+  }
+
+  TableApplication openTable(String address, TableApplication.Listener listener) throws Exception {
+    Remote application = new Remote();
+    tables.put(application.id, listener);
+    application.call("open", "http://" + address);
+    return application;
   }
 
   Application open(String address, Application.Settings settings, Application.Listener listener)
@@ -99,7 +115,7 @@ final class NodeApplications implements AutoCloseable {
     }
   }
 
-  private final class Remote implements Application {
+  private final class Remote implements Application, TableApplication {
     private final int id = lastId.incrementAndGet();
 
     private Object call(String method, Object... arguments) throws Exception {
@@ -114,7 +130,7 @@ final class NodeApplications implements AutoCloseable {
     }
 
     @Override
-    public void subscribe(Wish wish) throws Exception {
+    public void subscribe(Application.Wish wish) throws Exception {
       call("subscribe", JsonObject.mapFrom(wish));
     }
 
@@ -151,6 +167,21 @@ final class NodeApplications implements AutoCloseable {
     @Override
     public void stop(Stop way) throws Exception {
       call("stop", way.name());
+    }
+
+    @Override
+    public void show(TableApplication.Wish wish) throws Exception {
+      call("show", JsonObject.mapFrom(wish));
+    }
+
+    @Override
+    public void setKeys(List<String> keys) throws Exception {
+      call("setKeys", keys);
+    }
+
+    @Override
+    public void awaitRows() throws Exception {
+      call("awaitRows");
     }
 
     @Override

@@ -1,25 +1,19 @@
 package io.millrace.stories;
 
-import io.millrace.testing.Await;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
- * The judge of one story. It knows what was written, what the application has asked for, and what
- * it has got.
+ * The judge of a story with a reader. It knows what was written, what the application has asked
+ * for, and what it has got.
  *
  * <p>Threading: any. Each access holds its lock; a story takes that by {@link #change}.
  */
-abstract class Oracle implements Application.Listener {
+abstract class Oracle extends Judge implements Application.Listener {
   final Map<String, List<Log>> topics = new LinkedHashMap<>();
   Condition condition = Condition.NONE;
-  private final List<String> lines = new ArrayList<>();
-  private String violation;
   private int recordsGot;
 
   /** A partition was created, alone or with its topic. */
@@ -33,9 +27,6 @@ abstract class Oracle implements Application.Listener {
 
   abstract void judgeGap(Log log, long fromOffset, long toOffset);
 
-  /** Something that the application should get and has not; null if there is nothing. */
-  abstract String missing();
-
   void onWriting(Log log, Written record) {
     log.records.add(record);
   }
@@ -48,25 +39,6 @@ abstract class Oracle implements Application.Listener {
     return topics.values().stream().flatMap(List::stream).toList();
   }
 
-  final synchronized void change(Runnable change) {
-    change.run();
-  }
-
-  final synchronized void note(String line) {
-    lines.add(line);
-  }
-
-  final synchronized String transcript() {
-    return String.join("\n", lines);
-  }
-
-  final void require(boolean holds, String otherwise) {
-    if (!holds && violation == null) {
-      violation = otherwise;
-      lines.add("    WRONG: " + otherwise);
-    }
-  }
-
   private Log find(String topic, int partition) {
     List<Log> logs = topics.getOrDefault(topic, List.of());
     require(partition < logs.size(), "there is no partition " + topic + "/" + partition);
@@ -76,7 +48,7 @@ abstract class Oracle implements Application.Listener {
   @Override
   public final synchronized void onRecord(
       String topic, int partition, int offset, String key, String value) {
-    lines.add("    got %s/%s@%s %s=%s".formatted(topic, partition, offset, key, value));
+    note("    got %s/%s@%s %s=%s".formatted(topic, partition, offset, key, value));
     Log log = find(topic, partition);
     Written written = offset < log.size() ? log.records.get(offset) : null;
     boolean isRemoval = value == null && key != null;
@@ -96,7 +68,7 @@ abstract class Oracle implements Application.Listener {
   @Override
   public final synchronized void onGap(
       String topic, int partition, long fromOffset, long toOffset, String cause) {
-    lines.add("    gap %s/%s@%s-%s %s".formatted(topic, partition, fromOffset, toOffset, cause));
+    note("    gap %s/%s@%s-%s %s".formatted(topic, partition, fromOffset, toOffset, cause));
     judgeGap(find(topic, partition), fromOffset, toOffset);
     notifyAll();
   }
@@ -106,31 +78,7 @@ abstract class Oracle implements Application.Listener {
     require(false, "only a table can be reset");
   }
 
-  @Override
-  public final synchronized void onEnd(String reason) {
-    require(false, "the subscription has ended: " + reason);
-    notifyAll();
-  }
-
   final synchronized int recordsGot() {
     return recordsGot;
-  }
-
-  /** Throws if the application has got something wrong. */
-  final synchronized void check() {
-    if (violation != null) {
-      throw new AssertionError(violation);
-    }
-  }
-
-  /** Waits until nothing is missing, or until that is enough. */
-  final synchronized void await(BooleanSupplier isEnough) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + Await.LIMIT.toNanos();
-    while (violation == null && missing() != null && !isEnough.getAsBoolean()) {
-      long leftNanos = deadlineNanos - System.nanoTime();
-      require(leftNanos > 0, "it still lacks " + missing());
-      TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
-    }
-    check();
   }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class StoriesIT {
   private static final long FIRST_SEED = Long.getLong("millrace.stories.seed", 41);
   private static final int COUNT = Integer.getInteger("millrace.stories.count", 40);
+
+  /** Each seed that is a multiple of this also gives a {@link TableStory}; 0 for none. */
+  private static final int TABLE_EVERY = Integer.getInteger("millrace.stories.table.every", 0);
+
   private static final int AT_ONCE = 100;
   private static final int MAX_FAILURES = 20;
   private static final int TOLD_IN_FULL = 3;
@@ -47,13 +52,21 @@ final class StoriesIT {
       int before = failures.size();
       long first = FIRST_SEED + done;
       int count = Math.min(AT_ONCE, COUNT - done);
-      try (World world = new World(Files.createTempDirectory(folder, "world"), count)) {
-        List<Story> stories =
-            LongStream.range(first, first + count)
-                .mapToObj(seed -> new Story(world, node, seed))
-                .toList();
+      long[] tableSeeds =
+          LongStream.range(first, first + count)
+              .filter(seed -> TABLE_EVERY > 0 && seed % TABLE_EVERY == 0)
+              .toArray();
+      try (World world =
+          new World(Files.createTempDirectory(folder, "world"), count + tableSeeds.length)) {
+        List<Supplier<Optional<String>>> stories = new ArrayList<>();
+        for (long seed = first; seed < first + count; seed++) {
+          stories.add(new Story(world, node, seed)::run);
+        }
+        for (long seed : tableSeeds) {
+          stories.add(new TableStory(world, node, seed)::run);
+        }
         CompletableFuture<List<Optional<String>>> outcomes =
-            CompletableFuture.supplyAsync(() -> TestNodes.sideBySide(stories, Story::run));
+            CompletableFuture.supplyAsync(() -> TestNodes.sideBySide(stories, Supplier::get));
         world.runEvents();
         outcomes.join().forEach(outcome -> outcome.ifPresent(failures::add));
         System.out.println(count + " stories from seed " + first + " have run");
@@ -64,7 +77,8 @@ final class StoriesIT {
     // then
     assertThat(failures.stream().map(failure -> failure.lines().findFirst().orElseThrow()))
         .as(
-            "failed stories; -Dmillrace.stories.seed=N -Dmillrace.stories.count=1 repeats one%n%s",
+            "failed stories; -Dmillrace.stories.seed=N -Dmillrace.stories.count=1 repeats one,"
+                + " and -Dmillrace.stories.table.every=1 its table story%n%s",
             String.join("\n", failures.subList(0, Math.min(TOLD_IN_FULL, failures.size()))))
         .isEmpty();
   }

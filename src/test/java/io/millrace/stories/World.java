@@ -2,7 +2,10 @@ package io.millrace.stories;
 
 import io.millrace.client.BlockingAdmin;
 import io.millrace.client.BlockingProducer;
+import io.millrace.client.TicketRequest;
 import io.millrace.endpoint.Listener;
+import io.millrace.testing.Http;
+import io.millrace.testing.KafkaClients;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestNodes;
 import io.vertx.core.Context;
@@ -11,9 +14,13 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.net.NetClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.Phaser;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * The node that many stories share. Their chapters end together, and then one of the {@link
@@ -32,11 +39,20 @@ final class World implements AutoCloseable {
   /** A connection may have one stream, so the next subscription shows if the last was not freed. */
   private static final Map<String, String> SETTINGS =
       SettingPairs.of(
-          "stream.max.per.connection", "1",
-          "stream.ping.timeout.ms", "60000",
-          "event.loops", "1",
-          "topic.defaults.flush.mode", "async",
-          "auto.create.topics.enable", "false");
+          "stream.max.per.connection",
+          "1",
+          "stream.ping.timeout.ms",
+          "60000",
+          "event.loops",
+          "1",
+          "log.checkpoint.interval.ms",
+          "1000",
+          "log.cleaner.backoff.ms",
+          "500",
+          "topic.defaults.flush.mode",
+          "async",
+          "auto.create.topics.enable",
+          "false");
 
   final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
   final BlockingAdmin admin;
@@ -45,6 +61,8 @@ final class World implements AutoCloseable {
   private final Context links = vertx.getOrCreateContext();
   private final NetClient linkClient = vertx.createNetClient();
   private final Phaser chapters;
+  private BlockingAdmin issuer;
+  private KafkaProducer<String, String> aborting;
 
   World(Path folder, int stories) {
     nodes = TestNodes.start(folder, 1, SETTINGS);
@@ -67,6 +85,48 @@ final class World implements AutoCloseable {
 
   Link link(Listener listener) {
     return new Link(links, linkClient, nodes.port(1, listener));
+  }
+
+  Http http() {
+    return nodes.http(1);
+  }
+
+  synchronized String issueTicket(TicketRequest request) throws InterruptedException {
+    if (issuer == null) {
+      admin.storeUser("shop", "secret", true);
+      Map<String, String> direct = clientSettings(nodes.addresses(Listener.TCP));
+      issuer =
+          BlockingAdmin.open(
+              SettingPairs.over(direct, "sasl.username", "shop", "sasl.password", "secret"));
+    }
+    return issuer.issueTicket(request);
+  }
+
+  /** Stores records in a transaction, and aborts it. */
+  synchronized void writeAndAbort(List<Written> records) throws Exception {
+    if (aborting == null) {
+      aborting =
+          KafkaClients.at(
+                  nodes.addresses(Listener.KAFKA),
+                  "transactional.id",
+                  "aborting",
+                  "retry.backoff.ms",
+                  "5")
+              .producer();
+      aborting.initTransactions();
+    }
+    aborting.beginTransaction();
+    List<Future<?>> sent = new ArrayList<>();
+    for (Written each : records) {
+      sent.add(
+          aborting.send(
+              new ProducerRecord<>(each.topic(), each.partition(), each.key(), each.value())));
+    }
+    aborting.flush();
+    for (Future<?> each : sent) {
+      each.get();
+    }
+    aborting.abortTransaction();
   }
 
   long clockMs() {
@@ -104,7 +164,13 @@ final class World implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (aborting != null) {
+      aborting.close();
+    }
+    if (issuer != null) {
+      issuer.close();
+    }
     producer.close();
     admin.close();
     vertx.close().await();
