@@ -311,6 +311,11 @@ public final class StreamCursor {
     return table != null && position < table.endOffset();
   }
 
+  /** Its table, if that leaves out records of a scan at its position. */
+  public @Nullable TableCursor tableInPass() {
+    return isInFirstPass() || latestRows() != null ? table : null;
+  }
+
   /** The most bytes to read at its position. */
   public int readBytes(int usual) {
     return table == null ? usual : table.readBytes(position, usual);

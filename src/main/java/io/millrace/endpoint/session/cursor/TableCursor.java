@@ -41,6 +41,11 @@ public final class TableCursor {
   /** The size of a read at a room's listed row, behind which the records of other rooms follow. */
   private static final int ROOM_READ_BYTES = 8 << 10;
 
+  /** The least size of a scan. A pass drops most of it, so the client's credit is no measure. */
+  private static final int SCAN_RECORDS = 1_000;
+
+  private static final int SCAN_BYTES = 32 << 10;
+
   private static final int PAGE_ROWS = 500;
   private static final int MAX_PAGES = 8;
   private static final int ATTEMPT_MS = 2_000;
@@ -62,6 +67,7 @@ public final class TableCursor {
   private OptionalLong atEndNanos = OptionalLong.empty();
 
   private boolean isRoom;
+  private boolean isAmongOutdated; // Its last scan had nothing to send.
   private @Nullable LatestRows latest;
 
   /** A table that the client has had up to its position, unless it is begun or continued. */
@@ -208,6 +214,23 @@ public final class TableCursor {
     return keys.isEmpty()
         ? Future.succeededFuture(offset -> false)
         : find(List.copyOf(keys)).map(found -> new HashSet<>(found.offsets())::contains);
+  }
+
+  /** The records of a scan that are sent. */
+  public Filtered keep(Filtered scanned, LongPredicate rows, long credit) {
+    Filtered kept = scanned.keeping(rows, credit);
+    isAmongOutdated = kept.records() == 0 && kept.nextOffset() == scanned.nextOffset();
+    return kept;
+  }
+
+  /** The records that a scan may take beyond the credit: among outdated ones, a whole block. */
+  public long leastScanRecords() {
+    return isAmongOutdated ? Integer.MAX_VALUE : SCAN_RECORDS;
+  }
+
+  /** The same for bytes. */
+  public int leastScanBytes() {
+    return isAmongOutdated ? Integer.MAX_VALUE : SCAN_BYTES;
   }
 
   /** Notes that the client has had all records that were stable at this monotonic time. */

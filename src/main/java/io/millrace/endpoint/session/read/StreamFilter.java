@@ -37,9 +37,6 @@ import java.util.function.Supplier;
  * <p>Threading: its session's.
  */
 final class StreamFilter {
-  /** A table's pass drops most records after the scan, so small credit does not limit it. */
-  private static final int MIN_TABLE_RECORDS = 1_000;
-
   private final SharedFilters.Filter shared;
 
   private final RecordStream stream;
@@ -88,9 +85,14 @@ final class StreamFilter {
   }
 
   private long maxRecords(StreamCursor cursor) {
-    long credit = stream.credit().records();
-    boolean isInPass = cursor.isInFirstPass() || cursor.latestRows() != null;
-    return isInPass ? Math.max(credit, MIN_TABLE_RECORDS) : credit;
+    TableCursor table = cursor.tableInPass();
+    return Math.max(stream.credit().records(), table == null ? 0 : table.leastScanRecords());
+  }
+
+  private int maxBytes(StreamCursor cursor) {
+    TableCursor table = cursor.tableInPass();
+    long bytes = Math.max(stream.credit().bytes(), table == null ? 0 : table.leastScanBytes());
+    return (int) Math.min(Scan.BLOCK_BYTES, bytes);
   }
 
   /**
@@ -146,6 +148,7 @@ final class StreamFilter {
   private Future<Filtered> scan(StreamCursor cursor, RecordSlice slice, ScanMemory memory) {
     TableCursor table = cursor.isInFirstPass() ? cursor.table() : null;
     long credit = stream.credit().records();
+    TableCursor passing = cursor.tableInPass();
     LatestRows latest = cursor.latestRows();
     Set<String> shown = table == null && cursor.rows() != null ? cursor.rows().keys() : null;
     long passEnd = latest == null ? Long.MAX_VALUE : latest.passEndOffset();
@@ -159,7 +162,7 @@ final class StreamFilter {
             cursor.position(),
             table == null ? passEnd : table.endOffset(),
             maxRecords(cursor),
-            (int) Math.min(Scan.BLOCK_BYTES, stream.credit().bytes()),
+            maxBytes(cursor),
             shown == null ? null : () -> new RowChanges(query, shown));
     return loop.scans()
         .scan(scan, memory)
@@ -170,12 +173,13 @@ final class StreamFilter {
               }
 
               cursor.scanAlone(cursor.scansAlone() && filtered.nextOffset() < blockEnd);
-              if (table != null) {
-                return table.rowsOf(filtered).map(rows -> filtered.keeping(rows, credit));
+              if (passing == null) {
+                return Future.succeededFuture(filtered);
               }
-              return latest == null
-                  ? Future.succeededFuture(filtered)
-                  : latest.choose(filtered, shown).map(rows -> filtered.keeping(rows, credit));
+              return (table == null && latest != null
+                      ? latest.choose(filtered, shown)
+                      : passing.rowsOf(filtered))
+                  .map(rows -> passing.keep(filtered, rows, credit));
             });
   }
 

@@ -64,6 +64,31 @@ final class LatestTableTest {
     assertThat(table.told(CaughtUp.class)).hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldPassOutdatedRecordsInFewScansWithLittleCredit(boolean isReturning) {
+    // given
+    for (int batch = 0; batch < 10; batch++) {
+      append(IntStream.range(0, 1_000).mapToObj(i -> "a=" + i).toArray(String[]::new));
+    }
+    int scans = fixture.tasks.onWorkers;
+
+    // when
+    FilteredReader table =
+        new FilteredReader(
+            fixture.another(),
+            subscription("table", "")
+                .setOnSlow("latest")
+                .setOffsets(isReturning ? BEGINNING : List.of())
+                .setCreditRecords(1L)
+                .setCreditBytes(100L));
+    fixture.tasks.runAll();
+
+    // then
+    assertThat(table.all()).containsExactly("a=999");
+    assertThat(fixture.tasks.onWorkers - scans).isLessThanOrEqualTo(3);
+  }
+
   @Test
   void shouldSendEveryRecordToATableThatKeepsUp() {
     // given
