@@ -44,7 +44,7 @@ function InTrash({trash: {answer, error}, choose}) {
   /** @type {[string, string, (entry: Entry) => unknown][]} */
   const columns = [
     ['In the trash', '', (entry) => html`<button type="button" onClick=${() => choose(entry)}><${Text} of=${entry.topic} /></button>`],
-    ['Deleted', '', (entry) => `${isWhole(entry) ? 'the topic' : 'records'}, ${ago(entry.removedMs)} ago`],
+    ['Deleted', 'wraps', (entry) => `${isWhole(entry) ? 'the topic' : 'records'}, ${ago(entry.removedMs)} ago`],
   ];
   return html`<${Missing} nodes=${answer.missingNodes} />
     ${rows.length > 0 && html`<${Table} rows=${rows} id=${(/** @type {Entry} */ entry) => entry.topic} columns=${columns} />`}${more}`;

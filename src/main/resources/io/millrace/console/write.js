@@ -116,7 +116,7 @@ function WriteForm({name, partitions, stored, shown, hasSchema, hasKeySchema, cl
   /** @type {Json[]} */
   const all = stored.headers.filter((/** @type {Json} */ header) => header.name !== ID_HEADER);
   const firstLines = all.filter(isLine).map((header) => `${header.name}: ${header.value}`).join('\n');
-  const [key, setKey] = useState(() => ({...partOf(stored, 'key', shown.isKeyDecoded ? shown.key : undefined), ...(hasKeySchema && {as: 'schema'})}));
+  const [key, setKey] = useState(() => ({...partOf(stored, 'key', shown.isKeyDecoded ? shown.key : undefined), ...(hasSchema && hasKeySchema && {as: 'schema'})}));
   const [value, setValue] = useState(() => ({...partOf(stored, 'value', isEncodable(shown) ? shown.value : undefined), ...(hasSchema && {as: 'schema'})}));
   const [lines, setLines] = useState(firstLines);
   const [dropped, setDropped] = useState(all.filter((header) => header.name === 'traceparent'));
