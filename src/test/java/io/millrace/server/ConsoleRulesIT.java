@@ -499,4 +499,24 @@ final class ConsoleRulesIT {
     awaitInWindow("dialog .failed", "not responding");
     assertThat(console.text("dialog .failed")).doesNotContain("Retrying");
   }
+
+  @Test
+  void shouldOfferToDrainANodeOnAPhone() throws Exception {
+    // given: the page is told of a second node
+    var unused =
+        page.eval(
+            """
+            { const reach = fetch;
+              window.fetch = (url, how) => url !== 'v1/cluster' || location.hash !== '#/nodes' ? reach(url, how) : reach(url, how)
+                .then((reply) => reply.json()).then((c) => Response.json({...c, brokers: [...c.brokers, {...c.brokers[0], nodeId: 1}]})); } 0\
+            """);
+    page.look(ConsolePage.PHONE, true);
+
+    // when
+    console.visit("#/nodes");
+
+    // then
+    page.awaitText("Drain…");
+    console.assertUsable("two nodes");
+  }
 }

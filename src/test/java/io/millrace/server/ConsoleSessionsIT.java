@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -177,24 +176,16 @@ final class ConsoleSessionsIT {
     broker.openTransaction("ledger", "pay", 1).close(Duration.ZERO);
     command("quota set --user bob producer_byte_rate=1000");
     console.logIn("ann", PASSWORD);
-    List<String> kept = new ArrayList<>();
 
-    // when
+    // when // then
     for (String each : PAGES) {
       String[] words = each.split(" ", 3);
       command("acl add ann all " + words[1]);
       console.visit("#/" + words[0]);
       page.awaitText(words[2]);
       command("acl remove ann all " + words[1]);
-      try {
-        awaitGone(words[2]);
-      } catch (AssertionError e) {
-        kept.add(words[0]);
-      }
+      awaitGone(words[2]);
     }
-
-    // then
-    assertThat(kept).isEmpty();
   }
 
   @Test
