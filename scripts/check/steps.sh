@@ -6,7 +6,6 @@
 # With CHECK_SHARD=2/4, "short" has only the second of every four runs.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-source scripts/lib/changes.sh
 
 readonly TABLE=docs/internals/long-runs.md
 
@@ -16,7 +15,7 @@ step() { echo "$1 $(($2 * 60)) scripts/check/maven.sh build && ${*:3}"; }
 # long_run NAME LIMIT-IN-MINUTES [FORM]: the form has variables, and then arguments.
 long_run() {
   local word variables='' arguments='' form=${3:-}
-  for word in ${form//\$LAST_RELEASE/$LAST_RELEASE}; do
+  for word in $form; do
     if [[ $word == *=* ]]; then variables+="$word "; else arguments+=" $word"; fi
   done
   step "$1" "$2" "${variables}scripts/full.d/$1.sh$arguments"
@@ -66,21 +65,12 @@ release() {
   dependencies
 }
 
-# upgrades NAME LIMIT-IN-MINUTES: a step for each release.
-upgrades() {
-  local folder
-  long_run "$1" "$2" "RELEASE=$LAST_RELEASE"
-  for folder in src/test/resources/released/*; do
-    [[ $folder == */$LAST_RELEASE ]] || step "$1-${folder##*/}" "$2" "RELEASE=${folder##*/}" RELEASED_JAR= "scripts/full.d/$1.sh"
-  done
-}
-
 full() {
-  local name minutes form
+  local name minutes
   usual
   step long-simulations 480 scripts/check/maven.sh long-simulations
-  rows | while IFS='|' read -r name _ _ minutes form; do
-    if [[ $form == RELEASE=* ]]; then upgrades "$name" "$minutes"; else long_run "$name" "$minutes"; fi
+  rows | while IFS='|' read -r name _ _ minutes _; do
+    long_run "$name" "$minutes"
   done
   dependencies
 }

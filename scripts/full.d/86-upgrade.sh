@@ -1,27 +1,21 @@
 #!/usr/bin/env bash
-# A cluster of each release is upgraded node by node under load: two nodes, back again while the third still is of that release,
-# then all three. Nothing acknowledged may be missing or twice, and nothing is written by hand. From 0.10.0, a table must keep
-# its row, and a stopped group its offset. Then each node gets a second Kafka listener.
+# A cluster of the last release is upgraded node by node, with groups, transactions and a queue in use: two nodes, back again while the
+# third still runs that release, then all three. Nothing acknowledged may be missing or twice, and nothing is written by hand. A table must
+# keep its row, and a stopped group its offset. Then each node gets a second Kafka listener.
 #
-# Environment: RELEASE, the commit of one release instead of all; RELEASED_JAR, its jar (built from the commit if this is not set);
-# RATE (500) values a second; BASE_PORT (25000); UPGRADE_LIMIT_MS (10000), the longest time without an acknowledgement.
+# Environment: RELEASED_JAR, the jar of the last release (built from its commit if this is not set); RATE (500) values a second;
+# BASE_PORT (25000); UPGRADE_LIMIT_MS (10000), the longest time without an acknowledgement.
 # With the argument "listeners", only that last part runs, on a new cluster.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-if [[ -z ${RELEASE:-} && ${1:-} != listeners ]]; then
-  [[ -z ${RELEASED_JAR:-} ]] || { echo 'RELEASED_JAR needs RELEASE, the commit that it was built from' >&2; exit 2; }
-  for release in src/test/resources/released/*; do RELEASE=${release##*/} bash scripts/full.d/86-upgrade.sh; done
-  exit
-fi
 BASE_PORT=${BASE_PORT:-25000}
+source scripts/lib/changes.sh
 # shellcheck source=scripts/lib/local-run.sh
 source scripts/lib/local-run.sh
 source scripts/lib/queue-run.sh
 source scripts/lib/released.sh
 
-readonly TOPIC=upgrade
-# The name of the topic with the state of queues, which releases without queues let a user take.
-readonly TAKEN=__share_group_state
+readonly RELEASE=$LAST_RELEASE TOPIC=upgrade JOBS=6000
 current=$PWD/target/millrace.jar
 
 # run_as JAR I: starts node I, after a clean stop if it runs, and waits until everything is whole.
@@ -38,35 +32,35 @@ is_joined() { is_whole "$1" && cluster_says "$1" '(.brokers | length) == 3 and (
 # post PATH JSON: what node 1 answers.
 post() { ask 1 "$1" -H 'Content-Type: application/json' --data "$2"; }
 
-# answers_transactions WHAT: whether node 1 answers a transaction by this error, or "written".
-answers_transactions() {
-  local answer
-  answer=$(post /v1/transactions '{"topics":[{"topic":"notices","records":[{"value":"x"}]}]}' | jq -r '.error.name // "written"')
-  [[ $answer == "$1" ]]
+# start_queue: workers, and a sender of jobs for two minutes.
+start_queue() {
+  local servers
+  servers=$(addresses kafka 1 2 3)
+  mkdir "$NODES_DIR/jobs"
+  queue_program QueueLoad "$servers" jobs create none
+  "${queue_java[@]}" QueueLoad "$servers" jobs work "$NODES_DIR/jobs" 2 >>"$NODES_DIR/jobs.log" 2>&1 &
+  workers=$!
+  "${queue_java[@]}" QueueLoad "$servers" jobs send $JOBS $((JOBS / 120)) >>"$NODES_DIR/jobs.log" 2>&1 &
+  sender=$!
 }
 
-# answers_change JSON WHAT: whether node 1 answers this change of a topic by this error, or "changed".
-answers_change() {
-  [[ $(ask 1 /v1/topics/notices -X PATCH -H 'Content-Type: application/json' --data "$1" | jq -r '.error.name // "changed"') == "$2" ]]
+# finish_queue: every job is done, and none was with two workers at once.
+finish_queue() {
+  wait "$sender"
+  sender=
+  touch "$NODES_DIR/jobs/calm"
+  queue_program QueueLoad "$(addresses kafka 1 2 3)" jobs drain
+  kill "$workers"
+  wait "$workers" || [[ $? -eq 143 ]]
+  workers=
+  queue_program QueueHistory "$NODES_DIR/jobs" $JOBS none
 }
 
-answers_factor() { answers_change '{"replicationFactor":2}' "$1"; }
-answers_protection() { answers_change '{"settings":{"deletion.protection":"true"}}' "$1"; }
-
-lacks_queues() { [[ $RELEASE == 190c16c || $RELEASE == 95cca10 ]]; }
-lacks_protection() { lacks_queues || [[ $RELEASE == fc5fe88 ]]; }
-
-# transfers TOPIC: transactions for some seconds, which must stay whole.
-transfers() {
-  scripts/millrace verify run -b "$(bootstrap 1 2 3)" --transactions "$(addresses kafka 1 2 3)" --topic "$1" --seconds 5 \
-    --history "$NODES_DIR/$1.jsonl"
-  say 'transactions are whole'
+end_all() {
+  local pid
+  for pid in ${workers:-} ${sender:-}; do kill -KILL "$pid" 2>/dev/null || :; done
+  end_run
 }
-
-# offers_queues yes|no|blocked
-offers_queues() { queue_program QueueOffer "$(addresses kafka 1 2 3)" "$1"; }
-
-has_earlier_defaults() { [[ $RELEASE == e30b40a ]]; }
 
 # bill: the next five records of a group that is stopped in between.
 bill() { scripts/millrace consume -b "$(bootstrap 1 2 3)" bills --group billing --from earliest --max 5 --format raw | xargs; }
@@ -129,6 +123,7 @@ add_listeners() {
 }
 
 require_run
+trap end_all EXIT
 command -v kcat >/dev/null || install_or_fail kcat kcat
 if [[ ${1:-} == listeners ]]; then
   start_nodes 3 1 2 3
@@ -141,61 +136,27 @@ compile_queue_programs
 require_release "the upgrade from $RELEASE"
 for i in 1 2 3; do MILLRACE_JAR=$RELEASED_JAR start_node "$i" 3; done
 for i in 1 2 3; do await_node "$i" 90; done
-TOPICS=("$TOPIC")
+TOPICS=("$TOPIC" transfers)
 start_load "$TOPIC" "$(bootstrap 1 2 3)"
+RATE=100 start_load transfers "$(bootstrap 1 2 3)" --transactions "$(addresses kafka 1 2 3)"
 await_that 60 'everything whole' is_joined 1
-if lacks_queues; then
-  post /v1/topics/$TAKEN '{"partitions":1}' >/dev/null
-  post /v1/topics/$TAKEN/records '[{"value":"before"}]' >/dev/null
-fi
-if has_earlier_defaults; then use_defaults; fi
+use_defaults
+start_queue
 
 for i in 1 2; do run_as "$current" "$i"; done
-if has_earlier_defaults; then
-  check_defaults '6 7 8 9 10'
-  [[ $(pay | jq .idempotencyChecked) == false ]]
-fi
-post /v1/topics/notices '{"partitions":1}' >"$NODES_DIR/notices.json"
-if lacks_queues; then
-  await_that 10 'a change of the replication factor is refused' answers_factor UNSUPPORTED_VERSION
-  offers_queues no
-fi
-if lacks_protection; then
-  await_that 10 'protection is refused' answers_protection INVALID_CONFIG
-else
-  await_that 10 'a topic can be protected while releases are mixed' answers_protection changed
-fi
-if [[ $RELEASE == 190c16c ]]; then
-  await_that 10 'transactions are refused' answers_transactions UNSUPPORTED_VERSION
-else
-  transfers mixed-transfers
-fi
+check_defaults '6 7 8 9 10'
+[[ $(pay | jq .idempotencyChecked) == false ]]
 for i in 2 1; do run_as "$RELEASED_JAR" "$i"; done
-if has_earlier_defaults; then check_defaults '11 12 13 14 15'; fi
+check_defaults '11 12 13 14 15'
 for i in 1 2 3; do run_as "$current" "$i"; done
 say "$(shares 1)"
 
-# What the release does not know yet is offered now, while the load goes on.
-await_that 60 'transactions are offered' answers_transactions written
-await_that 10 'the replication factor can be changed' answers_factor changed
-await_that 10 'a topic can be protected' answers_protection changed
-transfers transfers
-if has_earlier_defaults; then
-  await_that 10 'the table has stored its retention' keeps_rows
-  await_that 10 'message ids are checked' checks_ids
-  check_defaults '16 17 18 19 20'
-fi
+await_that 60 'the table has stored its retention' keeps_rows
+await_that 60 'message ids are checked' checks_ids
+check_defaults '16 17 18 19 20'
 
-if lacks_queues; then
-  offers_queues blocked
-  post /v1/topics/$TAKEN/records '[{"value":"after"}]' >/dev/null
-  [[ $(scripts/millrace consume -b "$(bootstrap 1 2 3)" $TAKEN --max 2 --format raw | xargs) == 'before after' ]]
-  say "a user's topic $TAKEN is kept, and queues are refused for it"
-  ask 1 /v1/topics/$TAKEN -X DELETE --fail >/dev/null
-fi
-offers_queues yes
-say 'queues are offered'
-
+finish_queue
+stop_load transfers
 stop_load "$TOPIC"
 add_listeners
 for topic in "${TOPICS[@]}"; do finish "$topic" 1 2 3; done

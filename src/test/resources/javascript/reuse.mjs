@@ -95,17 +95,6 @@ const CASES = {
     assert.deepEqual([eve.client.connectionState, eve.fetches], ['connected', 2]);
   },
 
-  async olderVersion() {
-    await call(1, 'POST', 'topics/news', { partitions: 1 });
-    const [ann, ofEve] = [new Page(1, 'ann'), await ticketOf(1, 'eve')];
-    await awaitState(ann.client, (state) => state === 'connected');
-    assert.deepEqual(await call(1, 'DELETE', 'connections?subject=eve'), { disconnected: 0, stored: false, missing: [] });
-    assert.equal(await outcomeOf(1, ofEve), 'CREDENTIAL_EXPIRED');
-    await order('stop', 1);
-    await order('start', 1);
-    await awaitState(ann.client, (state) => state === 'connected');
-    assert.ok(ann.fetches > 1);
-  },
 };
 
 await CASES[name]();

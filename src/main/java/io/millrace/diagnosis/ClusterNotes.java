@@ -180,7 +180,7 @@ public final class ClusterNotes {
     int version = image.metadataVersion();
     List<NodeId> holding =
         image.brokers().stream()
-            .filter(broker -> broker.hasRegistered() && broker.supportedVersion() == version)
+            .filter(broker -> broker.hasRegistered() && broker.supportedVersion() <= version)
             .map(BrokerImage::id)
             .toList();
     if (version >= Feature.latestVersion() || holding.isEmpty()) {

@@ -384,6 +384,10 @@ public final class BrokerDecisions {
         .isEmpty();
   }
 
+  List<MetadataRecord> raisingToFloor() {
+    return maintenance.raising(latest(), Feature.OLDEST_VERSION);
+  }
+
   /** Raises the metadata version once all brokers support a later one. */
   public Decision<Integer> raiseVersion() {
     return controller.decide(maintenance.raiseVersion(controller.latest()));

@@ -105,12 +105,16 @@ public final class Controller {
     leading = true;
     latest = committed;
     brokers.onElected();
-    Proposal proposal =
-        new Proposal(
-            term,
-            latest.lastProposal(),
-            latest.writtenVersion(),
-            BrokerRules.beginTerm(latest, nodeId, term));
+    return startProposal(term, BrokerRules.beginTerm(latest, nodeId, term));
+  }
+
+  /** The second proposal of a term that has begun below the {@link VersionFloor}. */
+  Proposal raiseToFloor() {
+    return startProposal(latest.controllerTerm(), brokers.raisingToFloor());
+  }
+
+  private Proposal startProposal(long term, List<MetadataRecord> records) {
+    Proposal proposal = new Proposal(term, latest.lastProposal(), latest.writtenVersion(), records);
     latest = ImageApplier.apply(latest, latest.index() + 1, proposal);
     return proposal;
   }

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * state in which the first can no longer be accepted. Otherwise a proposal that was based on the
  * second could be accepted after the first, which has the same number. So nothing is decided while
  * there are {@link LostProposals}. The start of a term is in this class for the same reason:
- * nothing is decided before it either.
+ * nothing is decided before it either. Below the {@link VersionFloor}, the start ends with the
+ * raise of the metadata version.
  *
  * <p>Threading: the owner thread of the log; stages complete there.
  */
@@ -45,6 +46,7 @@ public final class ControllerDriver implements MetadataLog.Listener {
   private boolean leading;
   private long electedTerm = NO_TERM;
   private boolean isTermStartPending;
+  private boolean isBelowFloor;
 
   /** Listener for changes of the controller role of this node. */
   public interface LeadershipListener {
@@ -126,7 +128,8 @@ public final class ControllerDriver implements MetadataLog.Listener {
    */
   public CompletionStage<BrokerImage> join(Membership membership) {
     return firstElection
-        .thenCompose(elected -> execute(decider -> decider.initialize(membership.clusterId())))
+        .thenCompose(elected -> raiseToFloor())
+        .thenCompose(begun -> execute(decider -> decider.initialize(membership.clusterId())))
         .thenCompose(founded -> execute(decider -> decider.registerBroker(membership.nodeId())))
         .thenCompose(
             broker ->
@@ -298,7 +301,25 @@ public final class ControllerDriver implements MetadataLog.Listener {
   }
 
   private void begin(long term) {
-    propose(controller.onElected(nodeId, term))
+    proposeStart(term, controller.onElected(nodeId, term));
+  }
+
+  /** Whether this node is elected, but decides nothing before {@link #raiseToFloor}. */
+  boolean isBelowFloor() {
+    return isBelowFloor;
+  }
+
+  /** Raises the metadata version to the floor, if the start of the term waits for that. */
+  CompletionStage<?> raiseToFloor() {
+    if (!isBelowFloor) {
+      return CompletableFuture.completedFuture(MetadataLog.Outcome.APPLIED);
+    }
+    isBelowFloor = false;
+    return proposeStart(electedTerm, controller.raiseToFloor());
+  }
+
+  private CompletionStage<?> proposeStart(long term, Proposal proposal) {
+    return propose(proposal)
         .whenComplete(
             (outcome, error) -> {
               if (error == null) {
@@ -320,9 +341,12 @@ public final class ControllerDriver implements MetadataLog.Listener {
   }
 
   private void onBegun() {
-    leading = true;
+    isBelowFloor = controller.committed().isInitialized() && VersionFloor.excludes(committed());
+    leading = !isBelowFloor;
+    if (leading) {
+      leadership.onLeading();
+    }
     firstElection.complete(MetadataLog.Outcome.APPLIED);
-    leadership.onLeading();
   }
 
   /**
@@ -367,6 +391,7 @@ public final class ControllerDriver implements MetadataLog.Listener {
     controller.onDeposed();
     electedTerm = NO_TERM;
     isTermStartPending = false;
+    isBelowFloor = false;
     lost.onDeposed();
     failed.clear();
     if (leading) {

@@ -137,7 +137,7 @@ final class MaintenanceRules {
   }
 
   /** The records of a new version. Existing topics do not begin to wait for queues unasked. */
-  private List<MetadataRecord> raising(ClusterImage image, int version) {
+  List<MetadataRecord> raising(ClusterImage image, int version) {
     MetadataRecord raised = new MetadataVersionRaised(version);
     Setting<Long> waits = LogSettings.QUEUE_AUTO_RETENTION_MS;
     boolean wouldWait =

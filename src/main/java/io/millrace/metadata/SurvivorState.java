@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecoveryEpochs;
@@ -37,10 +38,9 @@ public final class SurvivorState {
   public static MetadataState of(
       MetadataState last, NodeId survivor, Set<PartitionId> held, String clusterId) {
     ClusterImage image =
-        last.cluster()
+        withReplicationFactors(last)
             .withVersion(last.index() + STEP)
             .withClusterId(clusterId)
-            .withMetadataVersion(MetadataState.SUPPORTED_VERSION)
             .withQuorum(QuorumImage.EMPTY);
     // Whatever the store has said before, tiered partitions wait until it is asked again.
     TierOwner owner = image.tiers().owner();
@@ -75,6 +75,20 @@ public final class SurvivorState {
     }
     return new MetadataState(
         image, last.controllerTerm(), last.lastProposal(), last.nextProducerId() + STEP);
+  }
+
+  /**
+   * The image in a version that stores replication factors, which the remaining replicas no longer
+   * tell. Later raises are left to the next start, since their migrations need the node's settings.
+   */
+  private static ClusterImage withReplicationFactors(MetadataState last) {
+    if (last.cluster().supports(Feature.SAFE_OPERATIONS)) {
+      return last.cluster();
+    }
+    MetadataRecord raised =
+        new MetadataRecord.MetadataVersionRaised(Feature.SAFE_OPERATIONS.version());
+    Proposal proposal = new Proposal(last.controllerTerm(), last.lastProposal(), List.of(raised));
+    return ImageApplier.apply(last, last.index() + 1, proposal).cluster();
   }
 
   /**

@@ -152,6 +152,15 @@ public enum Feature {
   /** A queue lists the settings that it has stored itself. */
   AUTOMATIC_QUEUE_SETTINGS(15);
 
+  /**
+   * The lowest metadata version at which this release serves. A feature of this version or an
+   * earlier one is asked for only of stored data, such as an old metadata log or backup.
+   */
+  public static final int OLDEST_VERSION = 14;
+
+  /** The release that introduced {@link #OLDEST_VERSION}: the oldest that rolls to this one. */
+  public static final String OLDEST_RELEASE = "0.10.0";
+
   private final int version;
 
   Feature(int version) {

@@ -9,6 +9,7 @@ import io.millrace.endpoint.http.AllowedNames;
 import io.millrace.endpoint.http.TrustedProxies;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ClusterSettings;
+import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ListenerSettings;
@@ -50,6 +51,7 @@ final class SettingsCheck {
     List<String> problems = new ArrayList<>();
     read(() -> listeners(settings, problems), problems);
     objectStore(settings, problems);
+    ControllerSettings.impossiblePin(settings).ifPresent(problems::add);
     if (settings.get(ServerSettings.DATA_DIR).isBlank()) {
       problems.add("data.dir is empty; name the directory that this node keeps its data in");
     }

@@ -27,6 +27,15 @@ class SettingsCheckTest {
   }
 
   @Test
+  void shouldRefuseAPinBelowTheOldestMetadataVersion() {
+    assertThat(problems(Map.of("metadata.version.max", "13")))
+        .singleElement()
+        .asString()
+        .startsWith("metadata.version.max is 13, expected at least 14");
+    assertThat(problems(Map.of("metadata.version.max", "14"))).isEmpty();
+  }
+
+  @Test
   void shouldAskForOneSourceOfABucketsCredentials() {
     String url = "remote.storage.url";
     String file = "remote.storage.s3.credentials.file";

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.testing.Await;
-import io.millrace.testing.LongRun;
-import io.millrace.testing.Released;
 import io.millrace.testing.TestNodes;
 import io.millrace.testing.Tools;
 import java.io.BufferedReader;
@@ -29,14 +27,6 @@ class TicketReuseIT {
   @Test
   void shouldResumeWithoutTheBackendUnlessDisconnected() throws Exception {
     run("cluster", 3, Map.of("security.mode", "enforce"));
-  }
-
-  @Test
-  @LongRun
-  void shouldReuseNoTicketBeforeTheClusterStoresDisconnects() throws Exception {
-    // A new cluster begins with the newest version, so this one is upgraded.
-    Released.unpack("abc47a7", "undo/", folder.resolve("node-1"));
-    run("olderVersion", 1, Map.of("security.mode", "enforce", "metadata.version.max", "12"));
   }
 
   private void run(String name, int size, Map<String, String> settings) throws Exception {

@@ -1,5 +1,6 @@
 package io.millrace.testing;
 
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -28,7 +29,11 @@ public final class TestImage {
       String clusterId,
       Collection<BrokerImage> brokers,
       Collection<TopicImage> topics) {
-    ClusterImage image = ClusterImage.empty().withVersion(version).withClusterId(clusterId);
+    ClusterImage image =
+        ClusterImage.empty()
+            .withVersion(version)
+            .withClusterId(clusterId)
+            .withMetadataVersion(Feature.latestVersion());
     for (BrokerImage broker : brokers) {
       image = image.withBroker(broker);
     }

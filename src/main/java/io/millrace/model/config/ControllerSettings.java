@@ -82,6 +82,19 @@ public final class ControllerSettings {
 
   private ControllerSettings() {}
 
+  /** The refusal of a {@code metadata.version.max} below every version at which a node serves. */
+  public static Optional<String> impossiblePin(SettingValues settings) {
+    return highestMetadataVersion(settings) >= Feature.OLDEST_VERSION
+        ? Optional.empty()
+        : Optional.of(
+            ("metadata.version.max is %s, expected at least %s, since this release cannot roll back"
+                    + " to one before %s; raise or remove it")
+                .formatted(
+                    settings.get(METADATA_VERSION_MAX),
+                    Feature.OLDEST_VERSION,
+                    Feature.OLDEST_RELEASE));
+  }
+
   /** The warning for a {@code metadata.version.max} above every version that this release has. */
   public static Optional<String> uselessPin(SettingValues settings) {
     int most = settings.get(METADATA_VERSION_MAX);

@@ -11,6 +11,7 @@ import io.millrace.bus.report.DiskProbeReport;
 import io.millrace.metadata.BrokerSupervisor;
 import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
+import io.millrace.metadata.VersionFloor;
 import io.millrace.model.DiskHang;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.ControllerSettings;
@@ -165,6 +166,8 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     service.locateDirectoriesBy(cluster.busOfDirectory());
     ControllerClient controller = controller(self, service, opened);
     BrokerLifecycle broker = createBroker(self, controller, publications);
+    VersionFloor floor = new VersionFloor(driver, sessionMs(), broker::failStart);
+    service.onRefused(floor::onCommand);
     cluster.hints().accept(node -> context.runOnContext(now -> supervisor.onHint(node)));
     registrations.add(
         new ControllerRequestHandler(
@@ -179,7 +182,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
             .listen(environment.bus()));
     startDiskBalancing(driver, service, controller);
     startDiskGuard(self, broker, opened);
-    ticks = Ticks.every(vertx, environment.time(), TICK_MS, () -> tick(driver, supervisor));
+    ticks = Ticks.every(vertx, environment.time(), TICK_MS, () -> tick(driver, supervisor, floor));
     startHeartbeats(broker);
     driver.start();
     return holdsLeadership ? broker.hold() : broker.active();
@@ -342,7 +345,13 @@ public final class ClusterMetadataVerticle extends VerticleBase {
    */
   private void publish(ImagePublications publications) {
     BrokerLifecycle known = lifecycle;
-    if (known != null && known.isRegisteredIn(committed)) {
+    if (known == null || !known.isRegisteredIn(committed)) {
+      return;
+    }
+    if (VersionFloor.excludes(committed)) {
+      // Only the controller of an older release registers a broker below the floor.
+      known.failStart(VersionFloor.refusal(committed));
+    } else {
       publications.committed(committed);
       if (known.withholdsHeartbeats() && lease.isRevoked()) {
         // The shards may wait for the hung disk, and clients ask this node for the new leaders.
@@ -382,12 +391,13 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     }
   }
 
-  private void tick(ControllerDriver driver, BrokerSupervisor supervisor) {
+  private void tick(ControllerDriver driver, BrokerSupervisor supervisor, VersionFloor floor) {
     long now = environment.time().monotonicNanos();
     if (diskGuard != null) {
       diskGuard.tick();
     }
     driver.retryTermStart();
+    floor.tick(TICK_MS);
     createClusterIfNeeded(driver);
     supervisor.tick(now).forEach(broker -> probe(broker, supervisor));
     diskTick.run();

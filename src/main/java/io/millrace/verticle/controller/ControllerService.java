@@ -53,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -73,6 +74,7 @@ final class ControllerService {
   private final DisconnectBatches disconnects =
       new DisconnectBatches(batch -> done(c -> c.storeDisconnects(batch)));
   private MovePlanning planning;
+  private Consumer<ControllerCommand<?>> onRefused = command -> {};
 
   /** Creates a service that refuses all commands until this node is the controller. */
   ControllerService(ControllerDriver driver, BrokerSupervisor supervisor, TimeSource time) {
@@ -104,6 +106,11 @@ final class ControllerService {
   /** Sets the source of the addresses of nodes that ask for any id. */
   void locateDirectoriesBy(Function<String, Optional<BrokerEndpoint>> discovery) {
     busOfDirectory = discovery;
+  }
+
+  /** Sets the listener for commands that arrive while this node is not the controller. */
+  void onRefused(Consumer<ControllerCommand<?>> listener) {
+    onRefused = listener;
   }
 
   private void addHandlers() {
@@ -186,6 +193,7 @@ final class ControllerService {
   /** Executes a command; completes once its changes are committed, fails with StreamException. */
   Future<ControllerResult> execute(ControllerCommand<?> command) {
     if (!driver.isLeading()) {
+      onRefused.accept(command);
       return Future.failedFuture(
           new StreamException(
               ErrorCode.NOT_CONTROLLER, "this node is not the controller; retry shortly"));

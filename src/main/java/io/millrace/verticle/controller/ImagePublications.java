@@ -1,6 +1,7 @@
 package io.millrace.verticle.controller;
 
 import io.millrace.bus.client.ImagePublisher;
+import io.millrace.metadata.VersionFloor;
 import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -38,6 +39,10 @@ final class ImagePublications {
 
   /** Adds a committed image; versions must increase. */
   void committed(ClusterImage image) {
+    if (VersionFloor.excludes(image)) {
+      throw new IllegalStateException(
+          "shards cannot serve at metadata version " + image.metadataVersion());
+    }
     next = image;
     committedVersion = image.version();
     publishNext();

@@ -9,6 +9,7 @@ import io.millrace.bus.client.ReplicaStartClient;
 import io.millrace.metadata.BrokerSupervisor;
 import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
+import io.millrace.metadata.VersionFloor;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
@@ -63,7 +64,9 @@ public final class MetadataVerticle extends VerticleBase {
             state -> {
               environment.latest().setControllerTerm(state.controllerTerm());
               meters.onCommitted(state.cluster(), true);
-              publications.committed(state.cluster());
+              if (!VersionFloor.excludes(state.cluster())) {
+                publications.committed(state.cluster());
+              }
             },
             environment.onFailure());
     int sessionMs = settings.get(ControllerSettings.BROKER_SESSION_TIMEOUT_MS);

@@ -3,6 +3,10 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.millrace.endpoint.Listener;
+import io.millrace.log.NioDisk;
+import io.millrace.log.directory.ManifestFile;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.raft.StoredJournal;
@@ -12,6 +16,8 @@ import io.millrace.model.image.BrokerListener;
 import io.millrace.testing.Http;
 import io.millrace.testing.LongRun;
 import io.millrace.testing.Released;
+import io.millrace.testing.SettingPairs;
+import io.millrace.testing.TestNodes;
 import java.io.IOException;
 import java.io.Reader;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -21,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -93,6 +100,52 @@ class ReleasedDataIT {
     }
   }
 
+  /** The oldest release, and the last one below the floor of metadata versions. */
+  @LongRun
+  @ParameterizedTest
+  @ValueSource(strings = {"190c16c", "c41b5cb"})
+  void shouldShowTheDataWithoutOneNodeAndAfterItsLateReturn(String commit) throws IOException {
+    // given
+    Released.unpack(commit, "three-nodes/", folder);
+    try (TestNodes nodes =
+        new TestNodes(folder, 3, node -> SettingPairs.over(Map.of(), SETTINGS))) {
+      for (int node : nodes.ids()) {
+        markAsOriginal(nodes.data(node));
+      }
+
+      // when
+      nodes.start(List.of(2, 3));
+
+      // then
+      awaitFacts(commit, nodes, 2);
+
+      // when
+      nodes.start(List.of(1));
+      KafkaCluster.until(
+          "the late node is in sync",
+          () ->
+              nodes.http(1).tree("/v1/cluster").get("underReplicatedPartitionCount").asInt() == 0);
+      nodes.stop(List.of(2));
+
+      // then
+      awaitFacts(commit, nodes, 1);
+    }
+  }
+
+  /** A node whose directory is a copy would wait for all voters. */
+  private static void markAsOriginal(Path data) throws IOException {
+    Optional<NodeManifest> manifest = ManifestFile.read(new NioDisk(), data);
+    if (manifest.isPresent()) {
+      ManifestFile.create(new NioDisk(), data, manifest.get().withInodes(""));
+    }
+  }
+
+  private static void awaitFacts(String commit, TestNodes nodes, int node) {
+    Properties client = new Properties();
+    client.put("bootstrap.servers", nodes.address(node, Listener.KAFKA));
+    awaitFacts(commit, client, nodes.port(node, Listener.HTTP));
+  }
+
   /**
    * As in an upgrade from 190c16c, which did not write nodes.properties: nodes that discovery does
    * not show to each other have only the metadata log to go by. Before that they start once on free
@@ -119,12 +172,16 @@ class ReleasedDataIT {
     }
   }
 
-  /** Groups whose coordinator has no leader yet are not listed. */
   private static void awaitFacts(String commit, KafkaCluster cluster) {
+    awaitFacts(commit, cluster.client(), cluster.httpPort(1));
+  }
+
+  /** Groups whose coordinator has no leader yet are not listed. */
+  private static void awaitFacts(String commit, Properties client, int httpPort) {
     KafkaCluster.until(
         "every partition has a leader and shows its data",
         () -> {
-          assertFacts(commit, "three-nodes", cluster.client(), cluster.httpPort(1));
+          assertFacts(commit, "three-nodes", client, httpPort);
           return true;
         });
   }
