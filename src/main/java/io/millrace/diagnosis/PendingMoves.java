@@ -1,6 +1,5 @@
 package io.millrace.diagnosis;
 
-import io.millrace.model.Feature;
 import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress.Move;
 import io.millrace.model.NodeId;
@@ -118,15 +117,7 @@ public final class PendingMoves {
           .filter(step -> step.bytesLeft() > 0)
           .orElseGet(() -> catchingUp(id, behind, sizeBytes));
     }
-    return verifying.orElseGet(
-        () ->
-            new Step(
-                WAITING,
-                0,
-                0,
-                partition.addingReplicas().isEmpty()
-                    ? "the end of the upgrade, after which nodes can verify the replica that stays"
-                    : "the controller"));
+    return verifying.orElseGet(() -> new Step(WAITING, 0, 0, "the controller"));
   }
 
   /** Whether a node can take a leaving replica, or no node is left that ever could. */
@@ -162,8 +153,7 @@ public final class PendingMoves {
   /** The verification that is nearest to its end, since one is enough. */
   private Optional<Step> verifying(PartitionId id, PartitionImage partition) {
     return partition.replicas().stream()
-        .filter(
-            node -> partition.awaitsVerificationBy(node) && image.supports(Feature.SAFE_REMOVAL))
+        .filter(partition::awaitsVerificationBy)
         .map(
             node -> {
               Replica replica = replicas.on(node, id).orElse(new Replica(0, UNKNOWN, 0));

@@ -8,7 +8,6 @@ import static io.millrace.diagnosis.Sentences.sentence;
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.diagnosis.StoreStatus.Upload;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.StoreStall;
 import io.millrace.model.TimeSource;
@@ -72,9 +71,7 @@ public final class StoreProblems implements ProblemSource {
       problems.add(damaged(status.damaged()));
     }
     status.backup().ifPresent(backup -> addOfBackup(backup, status, image, problems));
-    // Earlier releases take a note of an unknown kind for a warning, which would hold an upgrade
-    // up.
-    if (image.controller().equals(Optional.of(self)) && image.supports(Feature.SAFE_REMOVAL)) {
+    if (image.controller().equals(Optional.of(self))) {
       withoutBackup(status, image).ifPresent(problems::add);
       problems.addAll(UnusedLocalRetention.of(image, settings));
     }

@@ -2,7 +2,6 @@ package io.millrace.group;
 
 import io.millrace.group.GroupRecord.GroupAge;
 import io.millrace.group.GroupRecord.GroupAgeStored;
-import io.millrace.model.Feature;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
@@ -90,8 +89,7 @@ final class GroupAges {
   /** The same for a subscription in this image, which may have been refused. */
   void onUse(GroupBatch batch, String groupId, long imageVersion) {
     GroupAge stored = byGroup.get(groupId);
-    if ((stored == null || stored.idleSinceMs() != IN_USE)
-        && batch.image().supports(Feature.NEW_TOPICS)) {
+    if (stored == null || stored.idleSinceMs() != IN_USE) {
       GroupAge age = ageOf(groupId, imageVersion);
       store(batch, groupId, new GroupAge(age.imageVersion(), IN_USE, age.droppedTopics()));
     }

@@ -5,7 +5,6 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.TransactionEntry;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StateMemory;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
@@ -204,9 +203,6 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
       return CoordinatorResult.nothing();
     }
     GroupBatch batch = begin(nowNanos, nowMs);
-    if (!older.supports(Feature.FIRST_SUBSCRIPTIONS)) {
-      shareRequests.storeMissingAges(batch);
-    }
     ImageChanges changes = newImage.changesSince(older);
     if (!changes.isEmpty()) {
       expiry.onImage(batch, changes);

@@ -1,7 +1,6 @@
 package io.millrace.group;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
@@ -163,9 +162,7 @@ final class OffsetRequests {
     if (before != null && before.initialPartitionCount() > 0) {
       return before.initialPartitionCount();
     }
-    return image.supports(Feature.ADDED_PARTITIONS)
-        ? image.topic(partition.topicId()).orElseThrow().partitions().size()
-        : 0;
+    return image.topic(partition.topicId()).orElseThrow().partitions().size();
   }
 
   void delete(GroupBatch batch, long requestId, GroupRequest.DeleteOffsets request) {

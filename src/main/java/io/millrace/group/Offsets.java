@@ -1,6 +1,5 @@
 package io.millrace.group;
 
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ImageChanges;
@@ -114,8 +113,7 @@ final class Offsets {
    */
   void onTopicChanged(GroupBatch batch, ImageChanges.Change change, long olderVersion) {
     int count = change.before().partitions().size();
-    if (change.now().partitions().size() <= count
-        || !batch.image().supports(Feature.ADDED_PARTITIONS)) {
+    if (change.now().partitions().size() <= count) {
       return;
     }
     for (String groupId : byGroup.keySet()) {

@@ -205,7 +205,7 @@ final class PartitionOrigins {
     return error;
   }
 
-  /** The answer to a node before {@link Feature#FIRST_SUBSCRIPTIONS}: all that are not old. */
+  /** The answer to a node at a metadata version before 14: all that are not old. */
   GroupReply.AddedPartitions findAdded(ClusterImage image, FindAddedPartitions request) {
     Past past = new Past(request.groupId(), "");
     List<TopicPartition> added = new ArrayList<>();

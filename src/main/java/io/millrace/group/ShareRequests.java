@@ -1,7 +1,6 @@
 package io.millrace.group;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
@@ -50,7 +49,7 @@ final class ShareRequests {
     } else if (request instanceof GroupRequest.OpenShareGroup) {
       GroupError error = open(batch, groupId);
       if (!error.isError()) {
-        storeAge(batch, groupId);
+        ages.onMember(batch, groupId);
       }
       batch.reply(requestId, new GroupReply.Done(error));
     } else if (request instanceof GroupRequest.DescribeShareOffsets) {
@@ -105,7 +104,7 @@ final class ShareRequests {
     if (error.isError()) {
       return ConsumerHeartbeatDone.refused(error);
     }
-    storeAge(batch, groupId);
+    ages.onMember(batch, groupId);
     groups.put(group);
     return group.heartbeat(batch, request);
   }
@@ -114,14 +113,7 @@ final class ShareRequests {
   void storeMissingAges(GroupBatch batch) {
     groups.all().stream()
         .filter(group -> group instanceof ShareGroup && !ages.has(group.groupId()))
-        .forEach(group -> storeAge(batch, group.groupId()));
-  }
-
-  /** An older coordinator would leave the age behind when it deletes the queue. */
-  private void storeAge(GroupBatch batch, String groupId) {
-    if (batch.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
-      ages.onMember(batch, groupId);
-    }
+        .forEach(group -> ages.onMember(batch, group.groupId()));
   }
 
   private static GroupError validate(ShareHeartbeat request) {

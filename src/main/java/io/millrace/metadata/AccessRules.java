@@ -9,8 +9,6 @@ import io.millrace.metadata.MetadataRecord.UserStored;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
-import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
@@ -51,11 +49,10 @@ final class AccessRules {
   /** Makes the keys that the cluster does not have yet. */
   Grant<Integer> makeKeys(ClusterImage cluster) {
     List<MetadataRecord> missing = new ArrayList<>();
-    if (cluster.supports(Feature.ACCESS_CONTROL)) {
-      for (KeyPurpose purpose : KeyPurpose.values()) {
-        if (cluster.access().keys(purpose).isEmpty()) {
-          missing.add(newKey(purpose, 0));
-        }
+
+    for (KeyPurpose purpose : KeyPurpose.values()) {
+      if (cluster.access().keys(purpose).isEmpty()) {
+        missing.add(newKey(purpose, 0));
       }
     }
     return new Grant<>(missing, next -> missing.size());
@@ -76,20 +73,11 @@ final class AccessRules {
     return granted(isDone ? 0 : 1, newKey(KeyPurpose.TICKETS, previousUntilMs));
   }
 
-  RuleResult<Integer> storeDisconnects(ClusterImage cluster, List<Disconnect> disconnects) {
-    StreamException failure =
-        cluster.refusal(Feature.STORED_DISCONNECTS, "store a disconnect").orElse(null);
-    return failure != null
-        ? new Deny<>(failure.code(), String.valueOf(failure.getMessage()))
-        : granted(disconnects.size(), new MetadataRecord.SubjectsDisconnected(disconnects));
+  RuleResult<Integer> storeDisconnects(List<Disconnect> disconnects) {
+    return granted(disconnects.size(), new MetadataRecord.SubjectsDisconnected(disconnects));
   }
 
   RuleResult<Integer> change(ClusterImage cluster, AccessChange change) {
-    StreamException failure =
-        cluster.refusal(Feature.ACCESS_CONTROL, "store users, ACLs and quotas").orElse(null);
-    if (failure != null) {
-      return new Deny<>(failure.code(), String.valueOf(failure.getMessage()));
-    }
     AccessImage now = cluster.access();
     if (change instanceof AccessChange.StoreUser store) {
       return storeUser(now, store);

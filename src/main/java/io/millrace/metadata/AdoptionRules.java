@@ -1,7 +1,6 @@
 package io.millrace.metadata;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.control.ControllerCommand.AdoptTopic;
@@ -25,7 +24,6 @@ final class AdoptionRules {
   static RuleResult<Integer> adopt(MetadataState state, TopicRules topics, AdoptTopic wanted) {
     RecordDraft draft = new RecordDraft(state);
     try {
-      state.cluster().require(Feature.SAFE_REMOVAL, "restore from the trash");
       if (state.cluster().deletedTopics().contains(wanted.id())) {
         throw new StreamException(
             ErrorCode.POLICY_VIOLATION,

@@ -1,6 +1,5 @@
 package io.millrace.metadata;
 
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
@@ -178,7 +177,7 @@ final class Balancer {
   /** Whether the partition lacks a replica, or has one on a broker that is leaving. */
   static boolean mustMove(ClusterImage image, TopicImage topic, PartitionImage partition) {
     List<NodeId> replicas = partition.targetReplicas();
-    return replicas.size() < wantedReplicas(image, topic)
+    return replicas.size() < wantedReplicas(topic)
         || replicas.stream().anyMatch(node -> isLeaving(image, node));
   }
 
@@ -186,11 +185,8 @@ final class Balancer {
     return image.broker(node).map(BrokerImage::draining).orElse(true);
   }
 
-  static int wantedReplicas(ClusterImage image, TopicImage topic) {
-    // Without a stored factor, fewer replicas than other partitions have may be an operator's wish.
-    return Math.max(
-        image.supports(Feature.SAFE_OPERATIONS) ? topic.replicationFactor() : 0,
-        topic.replicationGrows() ? DEFAULT_REPLICAS : 0);
+  static int wantedReplicas(TopicImage topic) {
+    return Math.max(topic.replicationFactor(), topic.replicationGrows() ? DEFAULT_REPLICAS : 0);
   }
 
   private long copyBytes(TopicImage topic, PartitionImage partition) {
@@ -218,7 +214,7 @@ final class Balancer {
   }
 
   private List<NodeId> grown(TopicImage topic, PartitionImage partition, List<NodeId> replicas) {
-    int wanted = wantedReplicas(image, topic);
+    int wanted = wantedReplicas(topic);
     List<NodeId> target = new ArrayList<>(replicas);
     while (target.size() < wanted) {
       Optional<NodeId> other = another(topic, partition, target);

@@ -355,9 +355,7 @@ public final class BrokerDecisions {
   /** Stores the retention that a single node was started with, as a heartbeat does in a cluster. */
   Decision<Integer> declareAlone(NodeId node, Map<String, String> started) {
     Optional<MetadataRecord> record =
-        latest().supports(Feature.SAFE_OPERATIONS)
-            ? RetentionRules.declare(latest(), node, new NodeRetention(started, false))
-            : Optional.empty();
+        RetentionRules.declare(latest(), node, new NodeRetention(started, false));
     return controller.decide(new Grant<>(record.stream().toList(), next -> 0));
   }
 

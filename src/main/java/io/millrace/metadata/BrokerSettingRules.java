@@ -4,7 +4,6 @@ import io.millrace.metadata.MetadataRecord.BrokerSettingsChanged;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
@@ -17,7 +16,6 @@ import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
-import io.millrace.model.config.TransactionSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ClusterRetention;
@@ -58,7 +56,6 @@ final class BrokerSettingRules {
 
   private Grant<Integer> grant(
       ClusterImage image, Optional<NodeId> node, Map<String, String> requested) {
-    image.require(Feature.BROKER_SETTINGS, "change broker settings");
     node.ifPresent(image::requireBroker);
     Map<String, String> now = image.storedSettings().of(node);
     Map<String, String> changes = LiveSettings.checked(requested, node.isPresent());
@@ -133,10 +130,6 @@ final class BrokerSettingRules {
     String tiered = TopicDefaults.brokerWide(TopicSettings.REMOTE_STORAGE_ENABLE);
     if (Boolean.parseBoolean(changes.get(tiered))) {
       TierSettingRules.requireStore(image, next);
-    }
-    String expiry = TransactionSettings.TRANSACTIONAL_ID_EXPIRATION_MS.name();
-    if (isSet(changes, expiry)) {
-      image.require(Feature.LIVE_ID_EXPIRY, "change " + expiry);
     }
     String overrides = ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES.name();
     if (isSet(changes, overrides)) {

@@ -279,7 +279,7 @@ public final class Controller {
    * @return their number; refused with UNSUPPORTED_VERSION while some broker does not know them
    */
   public Decision<Integer> storeDisconnects(List<Disconnect> disconnects) {
-    return decide(access.storeDisconnects(latest.cluster(), disconnects));
+    return decide(access.storeDisconnects(disconnects));
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.millrace.metadata;
 
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.control.DiskReport;
 import io.millrace.model.image.BrokerImage;
@@ -98,7 +97,7 @@ final class DiskReports {
 
   /** The running brokers whose report has yet to arrive. */
   private List<NodeId> missing(ClusterImage image) {
-    if (!areExpected || !image.supports(Feature.DISK_REPORTS)) {
+    if (!areExpected) {
       return List.of();
     }
     return image.brokers().stream()

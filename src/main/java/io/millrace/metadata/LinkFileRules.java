@@ -1,7 +1,6 @@
 package io.millrace.metadata;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.image.ClusterImage;
@@ -34,17 +33,13 @@ final class LinkFileRules {
             .flatMap(other -> other.settings().get(LinkSettings.BOOTSTRAP_SERVERS).stream())
             .distinct()
             .toList();
-    if (!used.containsAll(wanted)) {
-      image.require(Feature.LINK_SAFEGUARDS, "use a link's file with a new address");
-    }
     if (used.isEmpty() && image.linkFiles().size() >= MAX_FILES) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
           "links have used %s files; take the name of one again, and give it bootstrap.servers"
               .formatted(MAX_FILES));
     }
-    if (image.supports(Feature.LINK_SAFEGUARDS)) {
-      draft.add(new MetadataRecord.LinkFileBound(file, used.isEmpty() ? wanted : used));
-    }
+
+    draft.add(new MetadataRecord.LinkFileBound(file, used.isEmpty() ? wanted : used));
   }
 }

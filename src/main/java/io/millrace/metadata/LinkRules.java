@@ -4,7 +4,6 @@ import io.millrace.metadata.MetadataRecord.LinkChanged;
 import io.millrace.metadata.MetadataRecord.LinkDeleted;
 import io.millrace.metadata.MetadataRecord.MirrorChanged;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.LinkSettings;
@@ -45,7 +44,6 @@ final class LinkRules {
   RuleResult<Integer> change(MetadataState state, String name, LinkChange change) {
     RecordDraft draft = new RecordDraft(state);
     try {
-      state.cluster().require(Feature.LINKS, "link clusters");
       if (change instanceof LinkChange.StoreLink store) {
         store(draft, name, store);
       } else if (change instanceof LinkChange.DeleteLink) {
@@ -150,12 +148,6 @@ final class LinkRules {
         throw invalid("%s: %s; '.*' stands for any text".formatted(pattern, error.reason()));
       }
     }
-    for (Setting<String> excluded :
-        List.of(LinkSettings.TOPICS_EXCLUDE, LinkSettings.GROUPS_EXCLUDE)) {
-      if (link.settings().given().containsKey(excluded.name())) {
-        state.cluster().require(Feature.LINK_SAFEGUARDS, "set " + excluded.name());
-      }
-    }
     if (link.overrides().containsKey(TopicSettings.SCHEMA_REGISTRY.name())) {
       throw invalid("schema.registry cannot be overridden; the promotion of _schemas sets it");
     }
@@ -183,9 +175,6 @@ final class LinkRules {
   private static void switchTo(
       RecordDraft draft, LinkImage link, LinkChange.SwitchLink wanted, PromotionTerms terms) {
     if (wanted.state() == MirrorState.PROMOTING && !link.state().isEnded()) {
-      draft
-          .image()
-          .require(Feature.LINK_SAFEGUARDS, "promote a link ('millrace link failover' works now)");
       if (!terms.equals(link.terms())) {
         draft.add(new LinkChanged(link.on(terms)));
       }

@@ -73,7 +73,7 @@ final class MaintenanceRules {
     return firstOf(
         List.of(
             () -> raiseVersion(state),
-            () -> access.makeKeys(image),
+            () -> state.isInitialized() ? access.makeKeys(image) : none(),
             () -> of(recovery.elections(image)),
             () -> changeVoters(image),
             () -> keepRows(image),

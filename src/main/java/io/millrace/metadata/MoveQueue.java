@@ -73,7 +73,7 @@ final class MoveQueue {
     // A missing replica does not wait for a target that is down.
     return topic.placedByHand() == move.topic().placedByHand()
         && move.target().size()
-            <= Math.max(now.targetReplicas().size(), Balancer.wantedReplicas(image, topic))
+            <= Math.max(now.targetReplicas().size(), Balancer.wantedReplicas(topic))
         && added(now, move.target()).allMatch(node -> isUsable(image, node));
   }
 

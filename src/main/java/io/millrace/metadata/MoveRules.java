@@ -4,7 +4,6 @@ import io.millrace.metadata.MetadataRecord.PartitionsChanged;
 import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
@@ -118,8 +117,7 @@ final class MoveRules {
       MetadataState state, Map<PartitionId, Optional<List<NodeId>>> targets) {
     ClusterImage image = state.cluster();
     RuleResult<List<PartitionResult>> result = PartitionRequestRules.reassign(image, targets);
-    if (!image.supports(Feature.SAFE_OPERATIONS)
-        || !(result instanceof Grant<List<PartitionResult>> moves)) {
+    if (!(result instanceof Grant<List<PartitionResult>> moves)) {
       return result;
     }
     Map<PartitionId, List<NodeId>> newTargets = new HashMap<>();

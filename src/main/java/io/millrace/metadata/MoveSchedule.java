@@ -2,7 +2,6 @@ package io.millrace.metadata;
 
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -141,10 +140,10 @@ public final class MoveSchedule {
     reports.expire(latest.get(), nowNanos, WAIT_NANOS);
   }
 
-  /** Puts a changed intent before the records of a decision, once all brokers can read it. */
+  /** Puts a changed intent before the records of a decision. */
   <T> Grant<T> withIntent(MetadataState stored, Grant<T> decision) {
     followSetting();
-    if (intent.equals(stored.balancing()) || !stored.cluster().supports(Feature.BALANCE_INTENT)) {
+    if (intent.equals(stored.balancing())) {
       return decision;
     }
     List<MetadataRecord> records = new ArrayList<>();

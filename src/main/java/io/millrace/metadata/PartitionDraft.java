@@ -1,6 +1,5 @@
 package io.millrace.metadata;
 
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
@@ -24,7 +23,6 @@ import java.util.Set;
  */
 final class PartitionDraft {
   private final StoredSettings stored;
-  private final boolean canVerify;
   private final TopicImage topic;
   private final PartitionImage before;
   private Optional<NodeId> leader;
@@ -51,7 +49,6 @@ final class PartitionDraft {
    */
   PartitionDraft(ClusterImage image, TopicImage topic, PartitionImage before) {
     this.stored = image.storedSettings();
-    this.canVerify = image.supports(Feature.SAFE_REMOVAL);
     this.topic = topic;
     this.before = before;
     this.leader = before.leader();
@@ -74,11 +71,6 @@ final class PartitionDraft {
   /** The settings of the topic on which all nodes agree. */
   SettingValues settings() {
     return stored.agreedOn(topic);
-  }
-
-  /** Whether all brokers verify the replicas that stay after a move. */
-  boolean canVerify() {
-    return canVerify;
   }
 
   TopicImage topic() {

@@ -51,15 +51,10 @@ final class Reassignment {
 
   /**
    * Whether the replicas that stay may all have damage that nobody has read yet. An added replica
-   * has none, since it has just checked each batch that it copied. Brokers of earlier releases
-   * cannot verify, so among them only a move that gives up intact copies for a single one waits,
-   * until the upgrade ends: the drain of a lost node must complete, or the upgrade never would.
+   * has none, since it has just checked each batch that it copied.
    */
   private static boolean needsVerification(PartitionDraft draft) {
-    boolean leavesOneCopy =
-        draft.replicas().size() - draft.removing().size() == 1
-            && draft.removing().stream().anyMatch(draft.inSync()::contains);
-    return draft.adding().isEmpty() && (draft.canVerify() || leavesOneCopy);
+    return draft.adding().isEmpty();
   }
 
   /**

@@ -5,7 +5,6 @@ import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.image.BrokerEndpoint;
@@ -87,10 +86,6 @@ final class RegistrationRules {
   /** Replaces the endpoints of a registration, and changes nothing else. */
   static RuleResult<BrokerImage> nameListeners(
       MetadataState state, NodeId node, long incarnation, List<BrokerEndpoint> endpoints) {
-    if (!state.cluster().supports(Feature.NAMED_LISTENERS)) {
-      return new Deny<>(
-          ErrorCode.UNSUPPORTED_VERSION, "listeners have names once all brokers are upgraded");
-    }
     BrokerImage known = state.cluster().broker(node).orElse(null);
     if (known == null || known.incarnation() != incarnation) {
       return new Deny<>(
@@ -138,10 +133,8 @@ final class RegistrationRules {
               if (lost && draft.leader().isEmpty()) {
                 draft.rememberLastKnownInSync();
               }
-              if (replaced && image.supports(Feature.SAFE_OPERATIONS)) {
+              if (replaced) {
                 draft.markReplaced(node);
-              } else if (replaced) {
-                draft.markLacking(node); // Earlier versions cannot store the doubt.
               }
             })
         .records();

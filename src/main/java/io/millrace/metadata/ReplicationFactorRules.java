@@ -4,7 +4,6 @@ import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -104,9 +103,7 @@ final class ReplicationFactorRules {
     List<MetadataRecord> records = new ArrayList<>();
     for (TopicImage topic : image.topics()) {
       int now = topic.replicationFactor();
-      if (image.supports(Feature.SAFE_OPERATIONS)
-          && topic.replicationGrows()
-          && now <= Balancer.DEFAULT_REPLICAS) {
+      if (topic.replicationGrows() && now <= Balancer.DEFAULT_REPLICAS) {
         int factor = (int) Math.max(1, Math.min(kept, Math.max(least, now)));
         changed(topic, factor, true, topic.placedByHand()).ifPresent(records::add);
       }

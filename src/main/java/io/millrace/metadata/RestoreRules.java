@@ -9,7 +9,6 @@ import io.millrace.metadata.MetadataRecord.TierOwnerChanged;
 import io.millrace.metadata.MetadataRecord.TopicCreated;
 import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
@@ -69,9 +68,7 @@ final class RestoreRules {
         && now.number() == next.number()
         && now.restoredFrom().equals(next.restoredFrom()))) {
       TierOwner.requireRestorable(draft.image());
-      boolean refusesWrites = draft.image().supports(Feature.SAFE_REMOVAL);
-      draft.add(
-          new TierOwnerChanged(refusesWrites ? next.behind() : next, begin.leastProducerId()));
+      draft.add(new TierOwnerChanged(next.behind(), begin.leastProducerId()));
     }
   }
 

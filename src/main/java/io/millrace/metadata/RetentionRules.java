@@ -1,6 +1,5 @@
 package io.millrace.metadata;
 
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.Setting;
@@ -42,11 +41,10 @@ final class RetentionRules {
   Optional<MetadataRecord> onHeartbeat(
       ClusterImage image, HeartbeatRequest request, long controllerClockMs) {
     NodeId node = request.nodeId();
-    if (!image.supports(Feature.SAFE_OPERATIONS)
-        || image
-            .broker(node)
-            .filter(broker -> broker.incarnation() == request.incarnation())
-            .isEmpty()) {
+    if (image
+        .broker(node)
+        .filter(broker -> broker.incarnation() == request.incarnation())
+        .isEmpty()) {
       return Optional.empty();
     }
     aheadOfControllerMs

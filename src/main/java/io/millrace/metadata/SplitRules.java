@@ -3,9 +3,7 @@ package io.millrace.metadata;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.ShellCommand;
-import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ServerSettings;
@@ -40,11 +38,8 @@ final class SplitRules {
 
   /** The partitions that a split would add; no records if it has begun already. */
   RuleResult<TopicImage> plan(ClusterImage image, TopicName name, int parents) {
-    StreamException unsupported = image.refusal(Feature.SPLITS, "split a topic").orElse(null);
     TopicImage topic = image.topic(name).orElse(null);
-    if (unsupported != null) {
-      return new Deny<>(unsupported.code(), String.valueOf(unsupported.getMessage()));
-    } else if (topic == null) {
+    if (topic == null) {
       return TopicRules.unknown(name);
     } else if (topic.splits().all().stream().anyMatch(split -> split.parents() == parents)) {
       return new Grant<>(List.of(), state -> topic);

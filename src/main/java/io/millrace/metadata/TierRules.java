@@ -5,7 +5,6 @@ import io.millrace.metadata.MetadataRecord.TierFoldersChanged;
 import io.millrace.metadata.MetadataRecord.TierOwnerChanged;
 import io.millrace.metadata.MetadataRecord.TopicSettingsChanged;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
@@ -58,7 +57,6 @@ final class TierRules {
 
   private TierPointer decide(RecordDraft draft, TierCommit commit) {
     ClusterImage image = draft.image();
-    image.require(Feature.TIERED_STORAGE, "use tiered storage");
     PartitionId id = commit.partition();
     int epoch =
         image
@@ -127,9 +125,11 @@ final class TierRules {
   }
 
   RuleResult<Integer> change(MetadataState state, TierChange change) {
+    if (!state.isInitialized()) {
+      return BrokerRules.notInitialized();
+    }
     RecordDraft draft = new RecordDraft(state);
     try {
-      state.cluster().require(Feature.TIERED_STORAGE, "use tiered storage");
       if (change instanceof TierChange.SetOwner set) {
         setOwner(draft, set.number());
       } else if (change instanceof TierChange.Suspend) {
@@ -166,12 +166,11 @@ final class TierRules {
     changeOwner(draft, now.with(now.number() != TierOwner.NO_NUMBER, now.backupIndex()));
   }
 
-  /** Until all nodes can read that it is behind, a cluster is only suspended. */
   static RuleResult<Integer> awaitStore(MetadataState state) {
     RecordDraft draft = new RecordDraft(state);
     suspend(draft);
     TierOwner now = draft.image().tiers().owner();
-    if (now.isSuspended() && draft.image().supports(Feature.SAFE_REMOVAL)) {
+    if (now.isSuspended()) {
       changeOwner(draft, now.behind());
     }
     return draft.granted();

@@ -46,9 +46,8 @@ final class TierSettingRules {
     boolean hasPointers =
         now.get(REMOTE_STORAGE_ENABLE)
             && image.topic(name).filter(image.tiers()::hasPointers).isPresent();
-    int version = image.metadataVersion();
-    SettingValues before = TieredTopics.inForce(name, now, defaults, version);
-    SettingValues next = TieredTopics.afterChanges(name, now, changes, defaults, version);
+    SettingValues before = TieredTopics.inForce(name, now, defaults);
+    SettingValues next = TieredTopics.afterChanges(name, now, changes, defaults);
     if (!next.get(REMOTE_STORAGE_ENABLE)) {
       if (now.get(REMOTE_STORAGE_ENABLE) && !next.get(REMOTE_LOG_DELETE_ON_DISABLE)) {
         throw invalid(
@@ -64,7 +63,7 @@ final class TierSettingRules {
     if (own.get(REMOTE_STORAGE_ENABLE) && !now.get(REMOTE_STORAGE_ENABLE)) {
       requireStore(image, broker);
     }
-    Optional<String> obstacle = TieredTopics.obstacle(name, next, version);
+    Optional<String> obstacle = TieredTopics.obstacle(name, next);
     if (obstacle.isPresent()) {
       throw invalid(
           "topic '%s' cannot have %s=true: %s"

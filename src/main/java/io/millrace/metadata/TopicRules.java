@@ -7,7 +7,6 @@ import io.millrace.metadata.MetadataRecord.TopicSettingsChanged;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
@@ -81,7 +80,7 @@ final class TopicRules {
     if (denied.isPresent()) {
       return denied.get();
     }
-    boolean isOfQueues = name.equals(InternalTopics.SHARE_STATE) && image.supports(Feature.QUEUES);
+    boolean isOfQueues = name.equals(InternalTopics.SHARE_STATE);
     Map<String, String> given =
         new LinkedHashMap<>(isOfQueues ? StateTopics.SHARE_STATE_SETTINGS : Map.of());
     try {
@@ -98,7 +97,7 @@ final class TopicRules {
                 placement.place(image, List.of(), partitions, replicationFactor),
                 given,
                 requestedReplicationFactor == -1 && (name.isInternal() || defaultReplicas == 0),
-                image.supports(Feature.NEW_TOPICS) ? image.version() + 1 : 0)),
+                image.version() + 1)),
         topicOf(id));
   }
 

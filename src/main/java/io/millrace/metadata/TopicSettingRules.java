@@ -1,7 +1,6 @@
 package io.millrace.metadata;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -61,12 +60,11 @@ final class TopicSettingRules {
               + name
               + ": a leader that lacks decisions would end committed transactions otherwise");
     }
-    if (state.cluster().supports(Feature.TIERED_STORAGE)) {
-      new TierSettingRules(broker).check(state.cluster(), name, now, changes);
-    }
+
+    new TierSettingRules(broker).check(state.cluster(), name, now, changes);
     changes.forEach(
         (changed, value) -> {
-          if (!TopicSettings.isReadableIn(state.metadataVersion(), changed, value)) {
+          if (!TopicSettings.isReadableIn(state.metadataVersion(), changed)) {
             throw unreadable(changed, value);
           }
         });

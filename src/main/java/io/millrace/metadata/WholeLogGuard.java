@@ -4,7 +4,6 @@ import static io.millrace.model.config.TopicSettings.LOCAL_RETENTION_BYTES;
 import static io.millrace.model.config.TopicSettings.LOCAL_RETENTION_MS;
 
 import io.millrace.metadata.TierRemovalGuard.Replica;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -45,9 +44,7 @@ public record WholeLogGuard(TopicName name, Map<String, String> changes) {
 
   /** A topic with pointers inherits none of the settings that decide this. */
   private boolean gainsWholeLog(ClusterImage image, TopicImage topic) {
-    if (!image.supports(Feature.WHOLE_LOG_BACKUPS)
-        || !image.tiers().hasPointers(topic)
-        || TieredTopics.keepsWholeLog(topic.settings())) {
+    if (!image.tiers().hasPointers(topic) || TieredTopics.keepsWholeLog(topic.settings())) {
       return false;
     }
     SettingValues next = topic.settings().with(changes);
@@ -81,7 +78,6 @@ public record WholeLogGuard(TopicName name, Map<String, String> changes) {
   public boolean startsDownloads(ClusterImage image, SettingValues broker) {
     List<Replica> replicas = replicas(image);
     return !replicas.isEmpty()
-        && image.supports(Feature.LOG_DOWNLOADS)
         && !hasLocalRetention(image, broker)
         && replicas.stream().noneMatch(replica -> hasAcceptedLoss(image, replica));
   }

@@ -11,10 +11,7 @@ import java.util.List;
  */
 public record KeyResult(
     ErrorCode error, String reason, long indexedEndOffset, List<Long> offsets, ByteBuffer batch) {
-  /**
-   * The offset of an absent key that has a tombstone or an undecided record here, with {@link
-   * Feature#DELETED_KEYS}.
-   */
+  /** The offset of an absent key that has a tombstone or an undecided record here. */
   public static final long DELETED = -2;
 
   /**

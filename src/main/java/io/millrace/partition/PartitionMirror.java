@@ -7,7 +7,6 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.model.Removal.Trim;
 import io.millrace.model.TimeSource;
@@ -35,7 +34,6 @@ public final class PartitionMirror {
   private final TimeSource time;
   private @Nullable MirrorImage image;
   private int closedInEpoch = -1;
-  private boolean needsMarker;
 
   PartitionMirror(Partition partition, TimeSource time) {
     this.partition = partition;
@@ -43,8 +41,7 @@ public final class PartitionMirror {
   }
 
   /** Takes the topic's origin, before the partition follows the same image. */
-  public void follow(Optional<MirrorImage> origin, int metadataVersion) {
-    needsMarker = !Feature.LINK_SAFEGUARDS.isIn(metadataVersion);
+  public void follow(Optional<MirrorImage> origin) {
     image = origin.orElse(null);
   }
 
@@ -167,11 +164,6 @@ public final class PartitionMirror {
     EpochEnd copied = log.endOfEpoch(ending.firstEpoch() - 1);
     long copiedEnd = copied.endOffset();
     List<ByteBuffer> markers = new ArrayList<>();
-    if (needsMarker
-        && log.endOffset() > 0
-        && partition.tier().latestEpoch() < ending.firstEpoch()) {
-      markers.add(PromotionMarker.toBatch(time.wallClockMs()));
-    }
     for (ActiveProducer producer : openTransactions()) {
       if (producer.transactionStart() < copiedEnd) {
         markers.add(

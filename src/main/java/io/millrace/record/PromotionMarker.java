@@ -1,7 +1,6 @@
 package io.millrace.record;
 
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /**
  * The control batch with which a mirror's own history begins. Producer ids start at 0 in every
@@ -13,30 +12,14 @@ import java.util.List;
  *  value  version (2) = 0
  * </pre>
  *
- * <p>Some clients take it for a record, or commit past unread records because of it. So it is only
- * written while nodes of metadata version 7, which need it, may come to lead.
+ * <p>Some clients take it for a record, or commit past unread records because of it. So only logs
+ * of metadata version 7 have it.
  */
 public final class PromotionMarker {
   /** The coordinator epoch of a marker that aborts a transaction of another cluster's producer. */
   public static final int NO_COORDINATOR = Integer.MAX_VALUE;
 
-  private static final int KEY = 0x4d52;
-
   private PromotionMarker() {}
-
-  public static ByteBuffer toBatch(long timestampMs) {
-    RecordBatchBuilder builder =
-        new RecordBatchBuilder(CompressionType.NONE, BatchHeader.SIZE_BYTES);
-    builder.append(
-        timestampMs,
-        ByteBuffer.allocate(Integer.BYTES).putInt(0, KEY),
-        ByteBuffer.allocate(Short.BYTES),
-        List.of());
-    ByteBuffer batch = builder.build();
-    batch.putShort(BatchHeader.ATTRIBUTES, (short) BatchHeader.CONTROL_BIT);
-    BatchHeader.updateCrc(batch, 0);
-    return batch;
-  }
 
   /** Whether a batch is one; its header tells. */
   public static boolean isAt(ByteBuffer batch, int at) {

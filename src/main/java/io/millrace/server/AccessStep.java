@@ -5,7 +5,6 @@ import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessChange;
@@ -19,7 +18,6 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.quota.NodeQuotas;
 import io.millrace.server.StartWait.Activity;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,11 +97,7 @@ final class AccessStep implements StartStep {
       LOG.warn(
           "the cluster has no administrator: the user admin was created as an ordinary user; start one node once with security.admin.reset=true, which makes it one and replaces its password");
     } else if (reset || lacksAdmin) {
-      if (metadata.latest().get().supports(Feature.ACCESS_CONTROL)) {
-        storeAdministrator(reset);
-      } else {
-        storeAdministratorLater(reset);
-      }
+      storeAdministrator(reset);
     }
     TokenIssuers issuers = IssuersFile.issuers(settings);
     warnOfRules(new AccessWarnings(issuers.names()));
@@ -239,45 +233,6 @@ final class AccessStep implements StartStep {
 
   private AccessImage users() {
     return metadata.latest().get().access();
-  }
-
-  /**
-   * Makes the administrator when the cluster can store users. The node starts before: the others
-   * are upgraded only once it serves, and until then it serves only clients that need not log in.
-   */
-  private void storeAdministratorLater(boolean reset) {
-    LOG.warn(
-        "no client can authenticate yet: the user admin is created when all brokers of this"
-            + " cluster run this release");
-    loops
-        .call(
-            context -> {
-              Promise<Void> upgraded = Promise.promise();
-              clients
-                  .current()
-                  .metadata()
-                  .onImage(
-                      image -> {
-                        if (image.supports(Feature.ACCESS_CONTROL)) {
-                          upgraded.tryComplete();
-                        }
-                      });
-              return upgraded.future();
-            })
-        .compose(
-            done ->
-                loops
-                    .vertx()
-                    .executeBlocking(
-                        () -> {
-                          storeAdministrator(reset);
-                          return true;
-                        }))
-        .onFailure(
-            cause ->
-                LOG.error(
-                    "cannot make the user admin; restart this node with security.admin.reset=true",
-                    cause));
   }
 
   private void storeAdministrator(boolean reset) throws Exception {

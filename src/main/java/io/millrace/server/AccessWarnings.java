@@ -1,7 +1,6 @@
 package io.millrace.server;
 
 import io.millrace.access.login.TokenNames;
-import io.millrace.model.Feature;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Permission;
@@ -35,25 +34,16 @@ final class AccessWarnings {
   void onImage(ClusterImage image) {
     if (image.access() != seen) {
       seen = image.access();
-      List<String> now = warnings(seen, image.supports(Feature.GROUP_PRINCIPALS));
+      List<String> now = warnings(seen);
       now.stream().filter(one -> !logged.contains(one)).forEach(LOG::warn);
       logged = now;
     }
   }
 
-  /**
-   * @param isUpgraded whether all nodes know groups and ranges
-   */
-  List<String> warnings(AccessImage access, boolean isUpgraded) {
+  List<String> warnings(AccessImage access) {
     List<Acl> denying =
         access.acls().stream().filter(acl -> acl.permission() == Permission.DENY).toList();
     List<String> warnings = new ArrayList<>();
-    long unknown = denying.stream().filter(Acl::hasGroupOrRange).count();
-    if (unknown > 0 && !isUpgraded) {
-      warnings.add(
-          "ACLs that deny a group, a range or a shortened address stop no client of nodes that are not upgraded yet; see 'millrace acl list': acls="
-              + unknown);
-    }
     long groups = denying.stream().filter(acl -> acl.principal().isGroup()).count();
     if (groups > 0 && !names.hasGroups()) {
       warnings.add(

@@ -169,7 +169,6 @@ final class ShardsStep implements StartStep {
     Context context = vertx.getOrCreateContext();
     Supplier<MetadataClient> metadata = () -> shares.clients().get().metadata();
     return new BatchedTierCommits(
-        () -> metadata.get().image(),
         command -> metadata.get().execute(command),
         (delayMs, task) ->
             context.runOnContext(now -> vertx.setTimer(Math.max(1, delayMs), id -> task.run())));

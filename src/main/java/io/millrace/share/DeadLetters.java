@@ -33,7 +33,6 @@ final class DeadLetters {
   private final Runs runs = new Runs();
   private final Ledger ledger;
   private final TimeSource time;
-  private boolean isEnabled;
   private long logStartOffset;
 
   DeadLetters(List<SharePage> pages, ShareProgress stored, TimeSource time) {
@@ -42,21 +41,10 @@ final class DeadLetters {
     for (SharePage page : pages) {
       if (page.number() == SharePage.LEDGER) {
         ledger.load(page.runs());
-        isEnabled = true;
       } else if (!page.isOfUnfinished() && !page.isOfLocks()) {
         runs.load(new SharePage(page.number() - SharePage.FIRST_OF_DEAD, page.runs()));
-        isEnabled = true;
       }
     }
-  }
-
-  /** Begins to remember and to store, once every node can read these pages. */
-  void enable() {
-    isEnabled = true;
-  }
-
-  boolean isEnabled() {
-    return isEnabled;
   }
 
   Ledger ledger() {
@@ -96,11 +84,6 @@ final class DeadLetters {
     reasons.remove(run);
     texts.forEach((offset, text) -> reasons.put(run.of(offset, offset), text));
     reasons.shrinkTo(MAX_REASON_BYTES);
-    if (!isEnabled) {
-      ledger.add(Figure.FORGOTTEN, run.length());
-      ledger.raise(Figure.UNSETTLED_END_OFFSET, run.lastOffset() + 1);
-      return;
-    }
 
     runs.put(run.in(RecordState.DEAD));
 
@@ -240,7 +223,7 @@ final class DeadLetters {
   }
 
   boolean isChanged() {
-    return isEnabled && (runs.changedPages() > 0 || ledger.isChanged());
+    return runs.changedPages() > 0 || ledger.isChanged();
   }
 
   /** Adds the pages that have changed since the last call to those of a write, and returns them. */

@@ -1,6 +1,5 @@
 package io.millrace.share;
 
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.LogSettings;
@@ -33,7 +32,6 @@ public final class JobRetention {
     TopicImage topic = image.topic(id.topicId()).orElse(null);
     return topic != null
         && settings.get(LogSettings.QUEUE_AUTO_RETENTION_MS) > 0
-        && image.supports(Feature.QUEUE_RETENTION)
         && image.topic(InternalTopics.SHARE_STATE).isPresent()
         && topic.readOnlyMirror().isEmpty()
         && TopicSettings.queueRetentionMs(settings.ofTopic(topic)) >= 0

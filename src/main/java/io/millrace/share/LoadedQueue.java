@@ -1,7 +1,6 @@
 package io.millrace.share;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -106,12 +105,6 @@ final class LoadedQueue implements StateWriter.Listener {
 
   private void followImage() {
     ClusterImage image = context.image().get();
-    if (image.supports(Feature.QUEUE_RETENTION)) {
-      partition.letters().enable();
-    }
-    if (image.supports(Feature.STORED_LOCKS)) {
-      partition.storeLocks();
-    }
     OffsetResult end = log.end(Isolation.UNCOMMITTED);
     if (partition.config().isByKey() && end.error() == ErrorCode.NONE) {
       image
@@ -322,9 +315,8 @@ final class LoadedQueue implements StateWriter.Listener {
           "%s records wait for their keys, from offset %s on, and fill share.key.window"
               .formatted(backlog.runs().count(RecordState.WITHHELD), backlog.start()));
     }
-    if (partition.letters().isEnabled()) {
-      obstacles.putAll(losses(logEndOffset));
-    }
+
+    obstacles.putAll(losses(logEndOffset));
     return obstacles;
   }
 

@@ -54,7 +54,6 @@ final class LockPages {
 
   private long periodMs = FIRST_PERIOD_MS;
   private long periodStartMs;
-  private boolean isEnabled;
   private boolean isDue;
 
   /**
@@ -76,7 +75,6 @@ final class LockPages {
     for (SharePage page : pages) {
       // A reset leaves these pages behind, and a damaged one must not outlast it.
       if (page.isOfLocks()) {
-        isEnabled = true;
         changed.set((int) (page.number() - SharePage.FIRST_OF_LOCKS));
         stored.add(ByteBuffer.wrap(page.runs().array()));
       }
@@ -121,11 +119,6 @@ final class LockPages {
     }
   }
 
-  /** Begins to store, once every node can read these pages. */
-  void enable() {
-    isEnabled = true;
-  }
-
   /** Notes a change, which the next write takes along. */
   void onChanged(Lock lock) {
     changed.set(pageOf(lock));
@@ -133,7 +126,7 @@ final class LockPages {
 
   /** Asks for a write, even if no record changes its state. */
   void requireWrite() {
-    isDue = isEnabled;
+    isDue = true;
   }
 
   boolean isDue() {
@@ -158,9 +151,6 @@ final class LockPages {
 
   /** The pages of a write, with those of the locks that have changed. */
   List<SharePage> addChangesTo(List<SharePage> others, Locks locks) {
-    if (!isEnabled) {
-      return others;
-    }
     Map<Integer, List<Lock>> byPage =
         locks.all().stream()
             .filter(lock -> changed.get(pageOf(lock)))

@@ -118,11 +118,6 @@ final class SharePartition {
     lockPages.load(groupId, pages, locks);
   }
 
-  /** See {@link LockPages#enable}. */
-  void storeLocks() {
-    lockPages.enable();
-  }
-
   /** Notes the time that has passed; returns whether that is to be stored. */
   boolean ageLocks() {
     disowned.expire(time.monotonicNanos());

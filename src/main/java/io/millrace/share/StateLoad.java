@@ -1,7 +1,6 @@
 package io.millrace.share;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -104,8 +103,6 @@ final class StateLoad {
           new StreamException(
               ErrorCode.NOT_FOUND,
               "queue '%s' has not read %s yet".formatted(groupId, log.name())));
-    } else if (!image.supports(Feature.FIRST_SUBSCRIPTIONS)) {
-      begin(Origin.OLD, fetching.startsAtEarliest());
     } else {
       List<String> names =
           image.topic(id.topicId()).stream().map(topic -> topic.name().value()).toList();

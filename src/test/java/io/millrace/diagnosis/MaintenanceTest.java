@@ -115,15 +115,14 @@ class MaintenanceTest {
   }
 
   @Test
-  void shouldShowAVerificationAndAnUpgradeThatDelaysIt() {
+  void shouldShowAVerificationAndAnUnfinishedUpgrade() {
     partition(nodes(1, 2), nodes(1, 2), nodes(), nodes(2));
     reported.put(1, new Replica(9_000, 4_000, 100));
     assertThat(step()).isEqualTo("verifying 4000 100: node 1 to verify the replica that stays");
 
-    image = image.withMetadataVersion(7);
+    image = image.withMetadataVersion(Feature.OLDEST_VERSION);
 
-    assertThat(step()).startsWith("waiting 0 0: the end of the upgrade");
-    assertThat(notes("node 4")).singleElement().asString().contains("stays at version 7");
+    assertThat(notes("node 4")).singleElement().asString().contains("stays at version 14");
   }
 
   @Test

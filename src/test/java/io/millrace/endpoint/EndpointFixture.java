@@ -140,10 +140,7 @@ public abstract class EndpointFixture implements AutoCloseable {
             null,
             (report, about) -> Future.succeededFuture(new NodeReports(Map.of(), List.of()))),
         new BlockingTransactionFinder(
-            partitions,
-            null,
-            new InMemoryMetadata(partitions).withoutTransactions(),
-            TimeSource.SYSTEM),
+            partitions, null, new InMemoryMetadata(partitions), TimeSource.SYSTEM),
         null,
         null,
         null,

@@ -45,7 +45,7 @@ public final class InMemoryMetadata implements MetadataClient {
   private final List<BrokerImage> brokers =
       new ArrayList<>(List.of(TestImage.broker(NODE, 1, false)));
   private final List<Consumer<ClusterImage>> listeners = new CopyOnWriteArrayList<>();
-  private int metadataVersion = Feature.ACCESS_CONTROL.version();
+  private int metadataVersion = Feature.OLDEST_VERSION;
   private long version;
   private long nextTopicId = 1;
   private long nextProducerId = 1_000;
@@ -63,22 +63,9 @@ public final class InMemoryMetadata implements MetadataClient {
     return image;
   }
 
-  /** From now on, a broker of the cluster does not support transactions. */
-  public synchronized InMemoryMetadata withoutTransactions() {
-    metadataVersion = Feature.TRANSACTIONS.version() - 1;
-    publish();
-    return this;
-  }
-
   /** From now on, all brokers of the cluster support every feature. */
   public synchronized void withAllFeatures() {
     metadataVersion = Feature.latestVersion();
-    publish();
-  }
-
-  /** From now on, all brokers of the cluster support transactions, as at the beginning. */
-  public synchronized void withTransactions() {
-    metadataVersion = Feature.ACCESS_CONTROL.version();
     publish();
   }
 

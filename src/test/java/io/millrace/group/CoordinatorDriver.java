@@ -49,7 +49,7 @@ import java.util.stream.IntStream;
  */
 final class CoordinatorDriver {
   static final TopicName TOPIC = new TopicName("orders");
-  private static final long WALL_MS = 1_700_000_000_000L;
+  static final long WALL_MS = 1_700_000_000_000L;
   private static final NodeId NODE = new NodeId(1);
 
   private final GroupDependencies parts;
@@ -115,6 +115,12 @@ final class CoordinatorDriver {
     coordinator.onImage(image, nowNanos, wallMs());
     coordinator.loaded(nowNanos);
     advance(0);
+  }
+
+  /** Another coordinator takes over, and also finds this record, as an earlier release left it. */
+  void reloadWith(GroupRecord stored) {
+    log.add(stored);
+    reload();
   }
 
   /** The coordinator's node has not yet heard of the topic. */

@@ -34,7 +34,7 @@ class GroupAgesTest {
 
   @BeforeEach
   void upgrade() {
-    driver.changeImage(driver.image().withMetadataVersion(Feature.NEW_TOPICS.version()));
+    driver.changeImage(driver.image().withMetadataVersion(Feature.OLDEST_VERSION));
     model = driver.image().topic(OLD).orElseThrow();
   }
 
@@ -328,7 +328,7 @@ class GroupAgesTest {
     driver.ask(new GroupRequest.OpenShareGroup("g"));
 
     // when
-    driver.changeImage(driver.image().withMetadataVersion(Feature.FIRST_SUBSCRIPTIONS.version()));
+    driver.reloadWith(new GroupRecord.GroupAgeStored("g", null));
     create(LATER);
 
     // then
@@ -338,18 +338,5 @@ class GroupAgesTest {
   @Test
   void shouldNotGuessTheAgeOfATopicThatItDoesNotKnowYet() {
     assertThat(ask("g", LATER).error().code()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-  }
-
-  @Test
-  void shouldStoreNoAgeThatOlderNodesCannotRead() {
-    // given
-    driver.changeImage(driver.image().withMetadataVersion(Feature.NEW_TOPICS.version() - 1));
-    visit("g");
-
-    // when
-    driver.advance(DAY_MS);
-
-    // then
-    assertThat(driver.keyCount()).isZero();
   }
 }

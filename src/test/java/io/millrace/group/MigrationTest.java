@@ -275,7 +275,10 @@ class MigrationTest {
     coordination.compactAndReload();
 
     // then
-    assertThat(coordination.log()).hasOnlyElementsOfType(GroupRecord.ClassicGroupStored.class);
+    assertThat(coordination.log())
+        .filteredOn(record -> !(record instanceof GroupRecord.GroupAgeStored))
+        .isNotEmpty()
+        .hasOnlyElementsOfType(GroupRecord.ClassicGroupStored.class);
   }
 
   @ParameterizedTest

@@ -3,8 +3,8 @@ package io.millrace.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
@@ -356,11 +356,12 @@ class OffsetsTest {
   @Test
   void shouldKnowWhichPartitionsAreNewerThanAGroup() {
     // given
-    int version = Feature.ADDED_PARTITIONS.version();
-    driver.changeImage(driver.image().withMetadataVersion(version - 1));
-    driver.commit("before the upgrade", 0, 1);
-    driver.commit("old", 0, 1);
-    driver.changeImage(driver.image().withMetadataVersion(version));
+    PartitionId first = driver.image().topic(TOPIC).orElseThrow().partitionId(0);
+    OffsetCommitValue withoutCount =
+        new OffsetCommitValue(
+            TOPIC, 1, -1, "", CoordinatorDriver.WALL_MS, driver.image().version(), 0);
+    driver.reloadWith(new GroupRecord.OffsetCommitted("before the upgrade", first, withoutCount));
+    driver.reloadWith(new GroupRecord.OffsetCommitted("old", first, withoutCount));
     driver.commit("old", 0, 2);
 
     // when
@@ -375,18 +376,5 @@ class OffsetsTest {
     assertThat(added("new")).isEmpty();
     assertThat(added("before the upgrade")).containsExactly(partition(4));
     assertThat(driver.committed("before the upgrade")).hasSize(1).containsEntry(0, 1L);
-  }
-
-  @Test
-  void shouldStoreNoPartitionCountThatOlderNodesCannotRead() {
-    // given
-    driver.changeImage(driver.image().withMetadataVersion(Feature.ADDED_PARTITIONS.version() - 1));
-    driver.commit("old", 0, 1);
-
-    // when
-    driver.createTopic(TOPIC, 6, 1);
-
-    // then
-    assertThat(added("old")).isEmpty();
   }
 }

@@ -3,7 +3,6 @@ package io.millrace.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Batches;
-import io.millrace.model.Feature;
 import io.millrace.model.Removal;
 import io.millrace.model.link.LagCause;
 import io.millrace.model.link.MirrorImage;
@@ -42,7 +41,7 @@ final class GoingBackWorld {
     oldSite.catchUp(history::answer);
     boolean isEndKnown = random.nextInt(3) > 0;
     if (!isEndKnown && random.nextBoolean()) {
-      newSite.metadataVersion = Feature.LINKS.version();
+      newSite.isOfVersion7 = true;
     }
     newSite.failOver(List.of(new MirrorImage.PartitionEnd(isEndKnown ? copiedEnd : -1, -1, -1)));
     goOn(1 + random.nextInt(20));

@@ -12,7 +12,6 @@ import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.EpochEnd;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -29,6 +28,7 @@ import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionEnvironment;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.OldPromotionMarker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -56,7 +56,9 @@ final class MirrorFixture {
   SegmentedLog log;
   Partition partition;
   MirrorPartition mirror;
-  int metadataVersion = Feature.latestVersion();
+
+  /** Whether it stands for a cluster of metadata version 7, which a link may have as its source. */
+  boolean isOfVersion7;
 
   MirrorFixture(Map<String, String> settings, Set<String> overridden) {
     this.settings = TopicSettings.of(settings).with(Map.of("flush.mode", "async"));
@@ -107,7 +109,7 @@ final class MirrorFixture {
 
   private void lead() {
     leaderEpoch++;
-    partition.mirror().follow(Optional.of(image), metadataVersion);
+    partition.mirror().follow(Optional.of(image));
     partition.follow(
         new PartitionImage(
             0, Optional.of(SELF), leaderEpoch, leaderEpoch, List.of(SELF), List.of(SELF)),
@@ -148,7 +150,17 @@ final class MirrorFixture {
             MirrorState.FAILED_OVER,
             new MirrorImage.Ending(FIRST_OWN_EPOCH, time.wallClockMs(), ends));
     leaderEpoch = FIRST_OWN_EPOCH;
+    if (isOfVersion7 && log.endOffset() > 0) {
+      appendOldMarker();
+    }
     lead();
+  }
+
+  void appendOldMarker() {
+    ByteBuffer marker = OldPromotionMarker.toBatch();
+    BatchHeader.setBaseOffset(marker, 0, log.endOffset());
+    BatchHeader.setLeaderEpoch(marker, 0, FIRST_OWN_EPOCH);
+    log.appendAsFollower(marker, FIRST_OWN_EPOCH);
   }
 
   /** Raises the leader epoch above that of a source that has failed over. */
@@ -162,7 +174,7 @@ final class MirrorFixture {
     if (request.checkedEpoch() != leaderEpoch) {
       int asked = Math.max(0, request.lastEpoch());
       OffsetResult end = partition.reader().endOfEpoch(asked);
-      boolean tells = Feature.LINK_SAFEGUARDS.isIn(metadataVersion);
+      boolean tells = !isOfVersion7;
       long offset = tells ? end.offset() : log.endOfEpoch(asked).endOffset();
       return new SourceReply.EpochEnded(
           leaderEpoch, new EpochEnd(end.leaderEpoch(), offset), 0, tells);

@@ -14,6 +14,7 @@ import io.millrace.partition.TestBatches;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
 import io.millrace.record.CompressionType;
+import io.millrace.record.OldPromotionMarker;
 import io.millrace.record.PromotionMarker;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.TransactionMarker;
@@ -127,7 +128,7 @@ class MirrorPartitionFuzzTest {
       case 1 -> TestBatches.of(count, producer, 0);
       case 2 -> TestBatches.transactional(count, producer, 0, 0);
       case 3 -> new TransactionMarker(producer, (short) 0, count % 2 == 0, 1).toBatch(1);
-      case 4 -> PromotionMarker.toBatch(1);
+      case 4 -> OldPromotionMarker.toBatch();
       case 5 -> PromotionMarker.abort(producer, (short) 0, 1);
       case 6 -> BatchRewriter.inPlaceOf(0, count - 1, 0, 1);
       default -> Batches.sized(1, count, 200);

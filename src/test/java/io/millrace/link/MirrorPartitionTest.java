@@ -14,7 +14,6 @@ import io.millrace.partition.TestBatches;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
 import io.millrace.record.CompressionType;
-import io.millrace.record.PromotionMarker;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.TransactionMarker;
 import java.io.IOException;
@@ -191,10 +190,7 @@ class MirrorPartitionTest {
     // given
     source.append(TestBatches.transactional(1, 0, 5, 0));
     fixture.catchUp(source::answer);
-    ByteBuffer marker = PromotionMarker.toBatch(1);
-    BatchHeader.setBaseOffset(marker, 0, 1);
-    BatchHeader.setLeaderEpoch(marker, 0, MirrorFixture.FIRST_OWN_EPOCH);
-    fixture.log.appendAsFollower(marker, MirrorFixture.FIRST_OWN_EPOCH);
+    fixture.appendOldMarker();
 
     // when
     fixture.failOver();
@@ -298,11 +294,9 @@ class MirrorPartitionTest {
     assertThat(fixture.mirror.status().behindMs(fixture.time.wallClockMs())).isZero();
   }
 
-  @ParameterizedTest
-  @CsvSource({"7, 2", "8, 1"})
-  void shouldWriteAMarkerOnlyForNodesThatNeedIt(int metadataVersion, long end) {
+  @Test
+  void shouldEndAMirrorWithoutAMarker() {
     // given
-    fixture.metadataVersion = metadataVersion;
     source.append(keyed(0, 0));
     fixture.catchUp(source::answer);
 
@@ -310,7 +304,7 @@ class MirrorPartitionTest {
     fixture.failOver();
 
     // then
-    assertThat(fixture.log.endOffset()).isEqualTo(end);
+    assertThat(fixture.log.endOffset()).isEqualTo(1);
   }
 
   @Test

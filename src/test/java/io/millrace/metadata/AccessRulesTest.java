@@ -9,7 +9,6 @@ import static io.millrace.testing.TestAccess.verifier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessChange.AddAcls;
 import io.millrace.model.access.AccessChange.ChangeQuotas;
@@ -31,25 +30,6 @@ import org.junit.jupiter.api.Test;
 class AccessRulesTest {
   private final RulesFixture rules =
       new RulesFixture(Map.of("users.max", "1", "acls.max", "2", "quotas.max", "1"));
-
-  @Test
-  void shouldStoreNothingThatSomeBrokerCannotRead() {
-    // given
-    RulesFixture old = new RulesFixture(Map.of(), Feature.ACCESS_CONTROL.version() - 1);
-
-    // when
-    Decision<Integer> decision =
-        old.controller.changeAccess(new AddAcls(List.of(mayRead("ann", "orders"))));
-
-    // then
-    assertThat(decision)
-        .isInstanceOfSatisfying(
-            Decision.Refused.class,
-            refused -> {
-              assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-              assertThat(refused.sentence()).contains("upgrade them first");
-            });
-  }
 
   @Test
   void shouldDropTheOldPasswordOfOtherMechanismsAndKeepAnAdmin() {

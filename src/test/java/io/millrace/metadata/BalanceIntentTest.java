@@ -174,22 +174,6 @@ class BalanceIntentTest {
         .isTrue();
   }
 
-  @Test
-  void shouldRebalanceWithoutTheRecordWhileOlderNodesMayRun() {
-    // given
-    cluster = new DiskCluster(1, Map.of(MOVES_MAX, "4", "metadata.version.max", "10"), 10);
-    cluster.rules.onCommit =
-        proposal ->
-            assertThat(proposal.records())
-                .noneMatch(MetadataRecord.BalanceIntentChanged.class::isInstance);
-
-    // when
-    rebalanceBySize();
-
-    // then
-    assertThat(cluster.settle().gap()).isZero();
-  }
-
   private BalanceIntent stored() {
     return cluster.rules.state().balancing();
   }

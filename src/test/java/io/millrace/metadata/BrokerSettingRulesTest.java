@@ -3,7 +3,6 @@ package io.millrace.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.diagnosis.RetentionProblems;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
@@ -172,19 +171,6 @@ class BrokerSettingRulesTest {
     // then
     assertThat(changed).isOne();
     assertThat(stored().ofCluster()).isEmpty();
-  }
-
-  @Test
-  void shouldRefuseWhileAnOlderReleaseRuns() {
-    // given
-    rules = new RulesFixture(Map.of(), 6);
-
-    // when
-    Decision.Refused<?> refused = refusal(CLUSTER, Map.of(RETENTION, "1"));
-
-    // then
-    assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-    assertThat(refused.toString()).contains("older release");
   }
 
   @Test

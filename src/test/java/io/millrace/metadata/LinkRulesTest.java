@@ -2,7 +2,6 @@ package io.millrace.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.RecordLoss;
@@ -266,16 +265,6 @@ class LinkRulesTest {
   }
 
   @Test
-  void shouldRefuseALinkWhileANodeRunsAnEarlierRelease() {
-    // when
-    Decision<Integer> decision =
-        new RulesFixture(Map.of(), 6).controller.changeLink("east", CREATE);
-
-    // then
-    assertThat(refusal(decision)).contains("UNSUPPORTED_VERSION");
-  }
-
-  @Test
   void shouldEndNoPromotionAfterItsDeadlineAndGiveTheNextItsOwnTerms() {
     // given
     change(source(ORDERS, 0));
@@ -291,25 +280,6 @@ class LinkRulesTest {
     // then
     assertThat(refusal(late)).contains("the time of the promotion is over");
     assertThat(rules.state().cluster().requireLink("east").terms()).isEqualTo(PromotionTerms.NONE);
-  }
-
-  @Test
-  void shouldRefuseAPromotionButNoFailoverUntilAllNodesCanCompare() {
-    // given
-    RulesFixture older = new RulesFixture(Map.of(), Feature.LINKS.version());
-    older.brokers(new NodeId(1));
-    older.take(older.controller.changeLink("east", CREATE));
-    older.take(older.controller.changeLink("east", source(ORDERS, 0)));
-
-    // when
-    Decision<?> promotion =
-        older.controller.changeLink("east", new SwitchLink(MirrorState.PROMOTING, List.of()));
-    Decision<?> failover =
-        older.controller.changeLink("east", new SwitchLink(MirrorState.FAILING_OVER, List.of()));
-
-    // then
-    assertThat(refusal(promotion)).contains("promote a link");
-    assertThat(refusal(failover)).isEqualTo("not refused");
   }
 
   @Test

@@ -7,7 +7,6 @@ import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ListenerNamesTest {
@@ -31,16 +30,5 @@ class ListenerNamesTest {
     assertThat(
             rules.refusal(brokers -> brokers.nameListeners(NODE, before.incarnation() - 1, NAMED)))
         .isEqualTo(ErrorCode.STALE_BROKER_EPOCH);
-  }
-
-  @Test
-  void shouldWriteNoNamesThatAnOlderReleaseWouldHaveToRead() {
-    // given
-    RulesFixture rules = new RulesFixture(Map.of(), 7);
-    long incarnation = rules.register(NODE, "disk", false).incarnation();
-
-    // then
-    assertThat(rules.refusal(brokers -> brokers.nameListeners(NODE, incarnation, NAMED)))
-        .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
   }
 }

@@ -8,9 +8,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeRemoval;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Draining and forgetting nodes: what is kept, what is refused, and what the operator is told. */
@@ -201,24 +199,6 @@ class NodeRemovalTest {
     assertThat(rules.decide(brokers -> brokers.register(paused)).incarnation())
         .isEqualTo(epoch + 1);
     assertThat(image().forgottenBrokers()).isEmpty();
-  }
-
-  @Test
-  void shouldWriteNoNewFactBeforeAllNodesReadIt() {
-    // given
-    RulesFixture old = new RulesFixture(Map.of(), 6);
-    old.brokers(node(1), node(2), node(3));
-    old.topic(List.of(node(1), node(2)));
-    old.fence(node(3));
-
-    // when // then
-    assertThat(old.refusal(brokers -> brokers.forget(node(3))))
-        .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-    assertThat(old.refusal(brokers -> brokers.alterReplicationFactor(new TopicName("topic"), 1)))
-        .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-    old.decide(
-        brokers -> brokers.reassign(Map.of(old.partitionId(), Optional.of(List.of(node(1))))));
-    assertThat(old.partition().targetReplicas()).containsExactly(node(1));
   }
 
   private ClusterImage image() {

@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** The treatment of each topic setting by mixed clusters, mirrors, brokers and Kafka's tools. */
 final class ReleasedTopicSettingsTest {
-  private static final int FIRST_RELEASED_VERSION = 4;
 
   private final TopicSettingRules rules =
       new TopicSettingRules(new NodeSettings(BrokerSettings.of(Map.of()), ClusterImage::empty));
@@ -51,7 +51,12 @@ final class ReleasedTopicSettingsTest {
     }
 
     // then
-    Released.assertKept("topic-setting-rules.txt", today);
+    // No node serves below the oldest version, so the earlier ones cannot be told from it.
+    assertThat(today)
+        .containsAll(
+            Released.lines("topic-setting-rules.txt").stream()
+                .map(line -> line.replaceFirst(" since \\d+$", " since " + Feature.OLDEST_VERSION))
+                .toList());
   }
 
   @Test
@@ -119,7 +124,7 @@ final class ReleasedTopicSettingsTest {
   }
 
   private int firstVersion(Setting<?> setting, String value) {
-    return IntStream.rangeClosed(FIRST_RELEASED_VERSION, MetadataState.SUPPORTED_VERSION)
+    return IntStream.rangeClosed(Feature.OLDEST_VERSION, MetadataState.SUPPORTED_VERSION)
         .filter(version -> isReadable(setting, value, version))
         .findFirst()
         .orElseThrow();

@@ -98,11 +98,10 @@ class ReplicaComparisonTest {
                 new ControllerCommand.AcceptLoss(TOPIC, List.of(partitions), dryRun)));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {6, 7})
-  void shouldNotElectAnEmptiedDiskNorTheReplicaThatLagged(int metadataVersion) {
+  @Test
+  void shouldNotElectAnEmptiedDiskNorTheReplicaThatLagged() {
     // given
-    RulesFixture cluster = new RulesFixture(Map.of(), metadataVersion);
+    RulesFixture cluster = new RulesFixture(Map.of());
     stopFollowerThenLeader(cluster);
 
     // when

@@ -154,13 +154,17 @@ final class RulesFixture {
   }
 
   void topic(TopicName name, List<NodeId> replicas) {
+    topic(name, replicas, Map.of());
+  }
+
+  void topic(TopicName name, List<NodeId> replicas, Map<String, String> settings) {
     PartitionImage partition =
         new PartitionImage(0, Optional.of(replicas.get(0)), 0, 0, replicas, replicas);
     commit(
         new Proposal(
             state.controllerTerm(),
             state.lastProposal(),
-            List.of(new TopicCreated(TOPIC, name, List.of(partition), Map.of(), false))));
+            List.of(new TopicCreated(TOPIC, name, List.of(partition), settings, false))));
   }
 
   PartitionId partitionId() {

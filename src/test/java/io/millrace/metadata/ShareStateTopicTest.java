@@ -4,9 +4,9 @@ import static io.millrace.model.InternalTopics.SHARE_STATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.TopicImage;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,17 +14,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The topic with the state of queues, whose name releases before queues let a user take. */
 class ShareStateTopicTest {
-  private static RulesFixture withTopic(int metadataVersion, Map<String, String> settings) {
-    RulesFixture cluster = new RulesFixture(Map.of(), metadataVersion);
+  private static RulesFixture withServersTopic() {
+    RulesFixture cluster = new RulesFixture(Map.of());
     cluster.brokers(new NodeId(1));
-    cluster.take(cluster.controller.createTopic(SHARE_STATE, 1, 1, settings, false));
+    cluster.take(cluster.controller.createTopic(SHARE_STATE, 1, 1, Map.of(), false));
+    return cluster;
+  }
+
+  private static RulesFixture withUsersTopic(Map<String, String> settings) {
+    RulesFixture cluster = new RulesFixture(Map.of());
+    cluster.brokers(new NodeId(1));
+    cluster.topic(SHARE_STATE, List.of(new NodeId(1)), settings);
     return cluster;
   }
 
   @Test
   void shouldLeaveAUsersTopicToItsUser() {
     // given
-    RulesFixture cluster = withTopic(Feature.QUEUES.version() - 1, Map.of());
+    RulesFixture cluster = withUsersTopic(Map.of());
 
     // when
     TopicImage altered =
@@ -43,8 +50,7 @@ class ShareStateTopicTest {
   @Test
   void shouldRefuseQueuesWhileAUsersTopicHasTheName() {
     // when
-    RulesFixture cluster =
-        withTopic(Feature.QUEUES.version() - 1, Map.of("cleanup.policy", "compact"));
+    RulesFixture cluster = withUsersTopic(Map.of("cleanup.policy", "compact"));
 
     // then
     assertThat(cluster.state().cluster().queuesRefusal().orElseThrow())
@@ -55,7 +61,7 @@ class ShareStateTopicTest {
   @Test
   void shouldTakeANewTopicForTheServers() {
     // when
-    RulesFixture cluster = withTopic(Feature.QUEUES.version(), Map.of());
+    RulesFixture cluster = withServersTopic();
 
     // then
     assertThat(cluster.state().cluster().queuesRefusal()).isEmpty();
@@ -72,7 +78,7 @@ class ShareStateTopicTest {
   })
   void shouldKeepTheSettingsThatTellTheServersTopic(String name, String value) {
     // given
-    RulesFixture cluster = withTopic(Feature.QUEUES.version(), Map.of());
+    RulesFixture cluster = withServersTopic();
 
     // when
     ErrorCode refusal =

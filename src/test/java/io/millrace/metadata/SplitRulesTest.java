@@ -39,7 +39,7 @@ final class SplitRulesTest {
                 "c",
                 nodes.stream().map(id -> TestImage.broker(id, 1, !running.contains(id))).toList(),
                 List.of(topic))
-            .withMetadataVersion(Feature.SPLITS.version());
+            .withMetadataVersion(Feature.OLDEST_VERSION);
     NodeSettings settings = new NodeSettings(BrokerSettings.of(Map.of()), () -> image);
 
     // when

@@ -206,13 +206,4 @@ class TierRulesTest {
     // then
     assertThat(refusal(fixture.controller.changeTier(begin))).contains("cannot follow");
   }
-
-  @Test
-  void shouldWriteNothingThatEarlierReleasesCannotRead() {
-    // given
-    RulesFixture old = new RulesFixture(Map.of(), 6);
-
-    // when // then
-    assertThat(refusal(old.controller.changeTier(new TierChange.SetOwner(1)))).contains("upgrade");
-  }
 }

@@ -3,6 +3,7 @@ package io.millrace.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -18,6 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class TopicSettingRulesTest {
+  private static final MetadataState STATE =
+      new MetadataState(ClusterImage.empty().withMetadataVersion(Feature.OLDEST_VERSION), 1, 0, 0);
   private static final TopicName FLIGHTS = new TopicName("flights");
   private static final SettingValues NOTHING_SET = TopicSettings.of(Map.of());
 
@@ -29,50 +32,24 @@ final class TopicSettingRulesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "segment.jitter.ms, 0",
-    "flush.messages, 10000",
-    "preallocate, false",
-    "cleanup.policy, none",
-    "flush.ms, 0"
+    "file.delete.delay.ms, 1000",
+    "preallocate, true",
+    "compression.gzip.level, 9",
+    "compression.lz4.level, 1",
+    "compression.zstd.level, 19",
+    "remote.storage.enable, true",
+    "local.retention.ms, 1000",
+    "remote.log.copy.disable, true"
   })
-  void shouldWriteWhatEarlierReleasesCannotReadOnceAllNodesCan(String name, String value) {
+  void shouldKeepAndRemoveAHintOrATierSetting(String name, String value) {
     // given
     Map<String, String> changes = Map.of(name, value);
 
     // then
-    assertThat(rules.changes(version(5), FLIGHTS, NOTHING_SET, changes)).isEqualTo(changes);
-    assertThatThrownBy(() -> rules.changes(version(4), FLIGHTS, NOTHING_SET, changes))
-        .isInstanceOf(StreamException.class)
-        .hasMessageContaining(name + "=" + value)
-        .hasMessageContaining("upgrade them first");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "file.delete.delay.ms, 1000, 60000",
-    "preallocate, true, false",
-    "compression.gzip.level, 9, -1",
-    "compression.lz4.level, 1, 9",
-    "compression.zstd.level, 19, 3",
-    "remote.storage.enable, true, false",
-    "local.retention.ms, 1000, -2",
-    "remote.log.copy.disable, true, false"
-  })
-  void shouldKeepASettingOnceAllNodesTakeMoreThanItsDefault(
-      String name, String value, String defaultText) {
-    // given
-    Map<String, String> changes = Map.of(name, value);
-    Map<String, String> declared = Map.of(name, defaultText);
-
-    // then
-    assertThat(rules.changes(version(7), FLIGHTS, NOTHING_SET, changes)).isEqualTo(changes);
-    assertThat(rules.changes(version(6), FLIGHTS, NOTHING_SET, declared)).isEqualTo(declared);
-    assertThatThrownBy(() -> rules.changes(version(6), FLIGHTS, NOTHING_SET, changes))
-        .hasMessageContaining("upgrade them first");
+    assertThat(rules.changes(STATE, FLIGHTS, NOTHING_SET, changes)).isEqualTo(changes);
     SettingValues stored =
         NOTHING_SET.with(changes).with(Map.of("remote.log.delete.on.disable", "true"));
-    assertThat(rules.changes(version(7), FLIGHTS, stored, Map.of(name, "")))
-        .containsEntry(name, "");
+    assertThat(rules.changes(STATE, FLIGHTS, stored, Map.of(name, ""))).containsEntry(name, "");
   }
 
   @Test
@@ -83,13 +60,13 @@ final class TopicSettingRulesTest {
     SettingValues stored = TopicSettings.of(Map.of(min, "9", max, "5"));
 
     // when // then
-    assertThatThrownBy(() -> rules.changes(version(7), FLIGHTS, NOTHING_SET, stored.given()))
+    assertThatThrownBy(() -> rules.changes(STATE, FLIGHTS, NOTHING_SET, stored.given()))
         .hasMessageStartingWith(min + " would be 9, expected at most 5 (" + max + ")");
-    assertThatThrownBy(() -> rules.changes(version(7), FLIGHTS, stored, Map.of(max, "8")))
+    assertThatThrownBy(() -> rules.changes(STATE, FLIGHTS, stored, Map.of(max, "8")))
         .hasMessageContaining("expected at most 8");
     for (Map<String, String> change :
         List.of(Map.of(max, "9"), Map.of(min, ""), Map.of("retention.ms", "1"))) {
-      assertThat(rules.changes(version(7), FLIGHTS, stored, change)).isEqualTo(change);
+      assertThat(rules.changes(STATE, FLIGHTS, stored, change)).isEqualTo(change);
     }
   }
 
@@ -98,7 +75,7 @@ final class TopicSettingRulesTest {
     // when
     Map<String, String> changes =
         rules.changes(
-            version(4),
+            STATE,
             FLIGHTS,
             NOTHING_SET,
             Map.of(
@@ -118,25 +95,20 @@ final class TopicSettingRulesTest {
     SettingValues large = TopicSettings.of(Map.of("max.message.bytes", "3000000"));
 
     // then
-    assertThat(
-            rules.changes(version(5), FLIGHTS, NOTHING_SET, Map.of("max.message.bytes", "2000000")))
+    assertThat(rules.changes(STATE, FLIGHTS, NOTHING_SET, Map.of("max.message.bytes", "2000000")))
         .isNotEmpty();
     assertThatThrownBy(
             () ->
-                rules.changes(
-                    version(5), FLIGHTS, NOTHING_SET, Map.of("max.message.bytes", "2000001")))
+                rules.changes(STATE, FLIGHTS, NOTHING_SET, Map.of("max.message.bytes", "2000001")))
         .isInstanceOf(StreamException.class)
         .hasMessageContaining("max.message.bytes is 2000001, expected at most 2000000")
         .hasMessageContaining("socket.request.max.bytes");
     assertThat(
             rules.changes(
-                version(5),
-                InternalTopics.OFFSETS,
-                NOTHING_SET,
-                Map.of("max.message.bytes", "2000001")))
+                STATE, InternalTopics.OFFSETS, NOTHING_SET, Map.of("max.message.bytes", "2000001")))
         .as("to which only servers write, without requests")
         .isNotEmpty();
-    assertThat(rules.changes(version(5), FLIGHTS, large, Map.of("retention.ms", "5")))
+    assertThat(rules.changes(STATE, FLIGHTS, large, Map.of("retention.ms", "5")))
         .as("what was set before does not stand in the way")
         .isNotEmpty();
   }
@@ -156,11 +128,11 @@ final class TopicSettingRulesTest {
     Map<String, String> changes = Map.of(name, value, "schema.registry", "");
 
     // then
-    assertThatThrownBy(() -> rules.changes(version(6), new TopicName(topic), now, changes))
+    assertThatThrownBy(() -> rules.changes(STATE, new TopicName(topic), now, changes))
         .isInstanceOf(StreamException.class)
         .hasMessageContaining(name)
         .hasMessageContaining(topic);
-    assertThat(rules.changes(version(6), FLIGHTS, now, changes)).isEqualTo(changes);
+    assertThat(rules.changes(STATE, FLIGHTS, now, changes)).isEqualTo(changes);
   }
 
   @Test
@@ -169,28 +141,12 @@ final class TopicSettingRulesTest {
     Map<String, String> adopt = Map.of("schema.registry", "true");
 
     // then
-    assertThat(rules.changes(version(6), InternalTopics.SCHEMAS, NOTHING_SET, adopt))
+    assertThat(rules.changes(STATE, InternalTopics.SCHEMAS, NOTHING_SET, adopt))
         .isEqualTo(Map.of("schema.registry", "true", "cleanup.policy", "compact"));
-    assertThat(rules.changes(version(6), InternalTopics.OFFSETS, NOTHING_SET, Map.of()))
+    assertThat(rules.changes(STATE, InternalTopics.OFFSETS, NOTHING_SET, Map.of()))
         .isEqualTo(Map.of("cleanup.policy", "compact"));
-    assertThat(rules.changes(version(6), InternalTopics.SCHEMAS, NOTHING_SET, Map.of()))
+    assertThat(rules.changes(STATE, InternalTopics.SCHEMAS, NOTHING_SET, Map.of()))
         .as("the topic of another registry")
         .isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"true", "false"})
-  void shouldWriteTheSettingOfTheKeyIndexOnceAllNodesKnowIt(String value) {
-    // given
-    Map<String, String> changes = Map.of("key.index.enable", value, "retention.ms", "5");
-
-    // then
-    assertThat(rules.changes(version(7), FLIGHTS, NOTHING_SET, changes)).isEqualTo(changes);
-    assertThatThrownBy(() -> rules.changes(version(6), FLIGHTS, NOTHING_SET, changes))
-        .hasMessageContaining("upgrade them first");
-  }
-
-  private static MetadataState version(int metadataVersion) {
-    return new MetadataState(ClusterImage.empty().withMetadataVersion(metadataVersion), 1, 0, 0);
   }
 }

@@ -2,7 +2,6 @@ package io.millrace.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.control.VerifiedReplica;
@@ -60,22 +59,6 @@ class VerifiedRemovalTest {
     cluster.start(4).reassign(4).inSync(1, 2, 3, 4);
 
     assertThat(cluster.replicas()).containsExactly(4);
-  }
-
-  @Test
-  void shouldNotGoDownToOneCopyWhileBrokersCannotVerify() {
-    // given
-    RulesFixture older = new RulesFixture(Map.of(), Feature.SAFE_REMOVAL.version() - 1);
-    List<NodeId> nodes = MovingCluster.nodes(1, 2, 3);
-    older.brokers(nodes.toArray(NodeId[]::new));
-    older.topic(nodes);
-
-    // when
-    older.decide(brokers -> brokers.alterReplicationFactor(TOPIC, 2));
-    older.decide(brokers -> brokers.alterReplicationFactor(TOPIC, 1));
-
-    // then
-    assertThat(older.partition().replicas()).hasSize(2);
   }
 
   private void assertKeptUntilVerified(Integer... staying) {

@@ -1,7 +1,6 @@
 package io.millrace.metadata;
 
 import static io.millrace.metadata.TierFixture.FLIGHTS;
-import static io.millrace.metadata.TierFixture.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -103,33 +102,18 @@ class WholeLogGuardTest {
     assertThat(TieredTopics.keepsWholeLog(tiers.topic().settings())).isFalse();
   }
 
-  @ParameterizedTest
-  @CsvSource({"9, false", "10, true"})
-  void shouldInheritTieringOnceAllNodesAreUpgraded(int metadataVersion, boolean isTiered) {
+  @Test
+  void shouldInheritTiering() {
     // given
     tiers.rules.take(tiers.create(INDEX));
     NodeSettings node =
         new NodeSettings(
-            BrokerSettings.of(TierFixture.settings("topic.defaults." + TIERED)),
-            () -> tiers.image().withMetadataVersion(metadataVersion));
+            BrokerSettings.of(TierFixture.settings("topic.defaults." + TIERED)), tiers::image);
 
     // when
     SettingValues inForce = node.ofTopic(tiers.topic());
 
     // then
-    assertThat(inForce.get(TopicSettings.REMOTE_STORAGE_ENABLE)).isEqualTo(isTiered);
-  }
-
-  @Test
-  void shouldAdviseAnUpgradeAndNotCompaction() {
-    // given
-    RulesFixture mixed = new RulesFixture(Map.of("metadata.version.max", "9"), 9);
-    mixed.brokers(new NodeId(1));
-    Map<String, String> settings = TierFixture.settings(TIERED + " " + INDEX);
-
-    // when // then
-    assertThat(refusal(mixed.controller.createTopic(FLIGHTS, 1, 1, settings, false)))
-        .contains("upgrade them first")
-        .doesNotContain("compact");
+    assertThat(inForce.get(TopicSettings.REMOTE_STORAGE_ENABLE)).isTrue();
   }
 }

@@ -55,7 +55,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * if it does not, and tells the model what that has changed.
  */
 enum Row {
-  SCHEMAS(Feature.SCHEMA_REGISTRY, KEY_SCHEMA_VALIDATION, VALUE_SCHEMA_VALIDATION) {
+  SCHEMAS(KEY_SCHEMA_VALIDATION, VALUE_SCHEMA_VALIDATION) {
     private static final String DOCUMENT =
         """
         {"type": "record", "name": "Document", "fields": [
@@ -169,7 +169,7 @@ enum Row {
     }
   },
 
-  ACLS(Feature.ACCESS_CONTROL) {
+  ACLS {
     @Override
     void prepare(Trial trial) throws Exception {
       for (Client writer : List.of(trial.writer(), trial.bystander())) {
@@ -308,8 +308,6 @@ enum Row {
 
   /** It finishes before a transaction is left open, which holds uploads back. */
   TIERS(
-      Feature.TIERED_STORAGE,
-      Feature.WHOLE_LOG_BACKUPS,
       TopicSettings.REMOTE_BACKUP_ONLY,
       TopicSettings.REMOTE_STORAGE_ENABLE,
       TopicSettings.LOCAL_RETENTION_BYTES) {
@@ -330,7 +328,7 @@ enum Row {
     }
   },
 
-  TRANSACTIONS(Feature.TRANSACTIONS) {
+  TRANSACTIONS {
     @Override
     void act(Trial trial) throws Exception {
       Model model = trial.someModel();
@@ -418,7 +416,7 @@ enum Row {
    * The topic is read through a mirror, which begins among the other rows' acts or after them all.
    * Once that has ended, all rows act again.
    */
-  LINKS(Feature.LINKS) {
+  LINKS {
     @Override
     void act(Trial trial) throws Exception {
       if (!trial.isPromoted() && trial.oneOf(true, true, false)) {
@@ -442,7 +440,7 @@ enum Row {
     }
   },
 
-  KEYS(Feature.KEY_INDEX, Feature.DELETED_KEYS, TopicSettings.KEY_INDEX_ENABLE) {
+  KEYS(TopicSettings.KEY_INDEX_ENABLE) {
     @Override
     void prepare(Trial trial) {
       trial.set(TopicSettings.KEY_INDEX_ENABLE, true);
@@ -466,14 +464,14 @@ enum Row {
   },
 
   /** Reads by key go through the key history index. */
-  KEY_HISTORY(Feature.KEY_HISTORY, TopicSettings.KEY_HISTORY_ENABLE) {
+  KEY_HISTORY(TopicSettings.KEY_HISTORY_ENABLE) {
     @Override
     void prepare(Trial trial) {
       trial.set(TopicSettings.KEY_HISTORY_ENABLE, true);
     }
   },
 
-  ERASURE(Feature.ERASURE, TopicSettings.ERASURE_ENABLE) {
+  ERASURE(TopicSettings.ERASURE_ENABLE) {
     @Override
     void prepare(Trial trial) {
       trial.set(TopicSettings.ERASURE_ENABLE, true);
@@ -491,7 +489,7 @@ enum Row {
     }
   },
 
-  MESSAGE_IDS(Feature.MESSAGE_IDS, TopicSettings.MESSAGE_ID_WINDOW_MS) {
+  MESSAGE_IDS(TopicSettings.MESSAGE_ID_WINDOW_MS) {
     @Override
     void act(Trial trial) throws Exception {
       new SpecialWrites(trial).repeatWithId();
@@ -499,7 +497,7 @@ enum Row {
   },
 
   /** Producers cannot write to a presence topic, so it is a second one beside the case's. */
-  PRESENCE(Feature.PRESENCE, TopicSettings.PRESENCE_ENABLE) {
+  PRESENCE(TopicSettings.PRESENCE_ENABLE) {
     @Override
     void act(Trial trial) throws Exception {
       new SpecialWrites(trial).enterAndLeave();
@@ -515,7 +513,7 @@ enum Row {
   },
 
   /** The topic is also read as a queue, by {@link Queues}. */
-  QUEUES(Feature.QUEUES, Feature.QUEUE_ATTEMPTS, TopicSettings.DEAD_LETTERS);
+  QUEUES(TopicSettings.DEAD_LETTERS);
 
   private final List<Object> covered;
 

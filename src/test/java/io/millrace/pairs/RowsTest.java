@@ -34,7 +34,6 @@ class RowsTest {
           List.of(
               TopicSettings.RETENTION_BYTES,
               TopicSettings.QUEUE_RETENTION_MS,
-              Feature.QUEUE_RETENTION,
               TopicSettings.LOCAL_RETENTION_MS,
               TopicSettings.REMOTE_LOG_COPY_DISABLE,
               TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE,
@@ -42,69 +41,33 @@ class RowsTest {
               TopicSettings.MAX_COMPACTION_LAG_MS,
               TopicSettings.KEY_SUBJECT_NAME_STRATEGY,
               TopicSettings.VALUE_SUBJECT_NAME_STRATEGY,
-              Feature.ADDRESS_RANGES,
-              Feature.LINK_SAFEGUARDS,
-              Feature.LOG_DOWNLOADS,
-              Feature.HIDDEN_MARKERS,
-              Feature.MOVED_KEY_MARKERS,
-              Feature.ADDED_PARTITIONS,
-              Feature.SPLITS,
-              Feature.NEW_TOPICS,
-              Feature.FIRST_SUBSCRIPTIONS,
               Feature.FIRST_DELIVERIES,
               Feature.AUTOMATIC_ID_WINDOW,
               Feature.AUTOMATIC_QUEUE_SETTINGS,
               TopicSettings.MESSAGE_ID_WINDOW_AUTOMATIC,
-              Feature.STORED_LOCKS,
-              Feature.SIEVES,
-              Feature.GATEWAYS,
-              TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS,
-              Feature.TICKET_CONDITIONS,
-              Feature.PERSONAL_TICKETS,
-              Feature.STORED_DISCONNECTS,
-              Feature.TICKET_WRITES_AND_FIELDS,
-              Feature.GROUP_PRINCIPALS),
+              TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS),
           "it acts only when a node fails, which the simulations test",
           List.of(
               TopicSettings.FLUSH_MS,
               TopicSettings.FLUSH_MESSAGES,
               TopicSettings.FLUSH_MODE,
-              TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE,
-              Feature.ELIGIBLE_LEADERS,
-              Feature.REPLICA_MARKS,
-              Feature.SAFE_OPERATIONS),
+              TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE),
           "it only adds a header before a batch is built",
           List.of(TopicSettings.TICKET_SUBJECT_HEADER),
-          "it only concerns a producer that a partition has forgotten",
-          List.of(Feature.ANY_FIRST_SEQUENCE),
           "it only refuses or undoes an operator's orders",
-          List.of(
-              TopicSettings.DELETION_PROTECTION, Feature.SAFE_REMOVAL, Feature.REQUESTED_BACKUPS),
+          List.of(TopicSettings.DELETION_PROTECTION),
           "it replaces the timestamps by which the cases steer retention",
           List.of(TopicSettings.MESSAGE_TIMESTAMP_TYPE),
           "it has no effect on the records of users' topics",
-          List.of(
-              TopicSettings.SCHEMA_REGISTRY,
-              Feature.KAFKA_TOPIC_SETTINGS,
-              Feature.STREAMS_GROUPS,
-              Feature.GROUP_SETTINGS,
-              Feature.SCHEMA_VALIDATION_SETTING,
-              Feature.BROKER_SETTINGS,
-              Feature.SETTING_HINTS,
-              Feature.NAMED_LISTENERS,
-              Feature.LIVE_ID_EXPIRY,
-              Feature.REPLICA_STREAMS,
-              Feature.IDLE_FETCHES,
-              Feature.ROW_LISTS,
-              Feature.DISK_REPORTS,
-              Feature.BALANCE_INTENT,
-              Listener.SCHEMA_REGISTRY));
+          List.of(TopicSettings.SCHEMA_REGISTRY, Listener.SCHEMA_REGISTRY));
 
   @Test
   void shouldHaveARowOrAReasonForEachSettingFeatureAndListener() {
     // given
-    List<Object> product = new ArrayList<>(List.of(Feature.values()));
-    product.addAll(List.of(Listener.values()));
+    List<Object> product = new ArrayList<>(List.of(Listener.values()));
+    Stream.of(Feature.values())
+        .filter(each -> !each.isIn(Feature.OLDEST_VERSION))
+        .forEach(product::add);
     TopicSettings.all().stream()
         .filter(setting -> !TopicSettings.isHint(setting) && !TopicSettings.isFixed(setting))
         .forEach(product::add);

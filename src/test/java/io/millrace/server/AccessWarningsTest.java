@@ -32,12 +32,8 @@ class AccessWarningsTest {
                 TestAccess.mayRead("Group:dev", "t")));
 
     // when // then
-    assertThat(new AccessWarnings(NAMES).warnings(access, true)).isEmpty();
-    assertThat(new AccessWarnings(NAMES).warnings(access, false))
-        .singleElement()
-        .asString()
-        .contains("not upgraded", "acls=2");
-    assertThat(new AccessWarnings(TokenNames.NONE).warnings(access, true))
+    assertThat(new AccessWarnings(NAMES).warnings(access)).isEmpty();
+    assertThat(new AccessWarnings(TokenNames.NONE).warnings(access))
         .singleElement()
         .asString()
         .contains("groups.claim.names", "acls=1");
@@ -52,7 +48,7 @@ class AccessWarningsTest {
     }
 
     // when // then
-    assertThat(new AccessWarnings(NAMES).warnings(access, true))
+    assertThat(new AccessWarnings(NAMES).warnings(access))
         .singleElement()
         .asString()
         .contains("users=2");

@@ -511,7 +511,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             node,
             new RetentionClock(node),
             world.random()::nextLong),
-        new BatchedTierCommits(this::image, metadata::execute, this::after));
+        new BatchedTierCommits(metadata::execute, this::after));
   }
 
   /** Begins a cycle now, for which a real node waits up to a day. */

@@ -268,8 +268,8 @@ class OperatorMutationSimulationTest {
             37,
             piece(
                 "metadata/Balancer",
-                "image.supports(Feature.SAFE_OPERATIONS) ? topic.replicationFactor() : 0",
-                "0")),
+                "topic.replicationFactor(), topic.replicationGrows()",
+                "0, topic.replicationGrows()")),
         mistake(
             "a move completes with too few replicas in sync",
             DRAIN,

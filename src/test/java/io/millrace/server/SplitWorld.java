@@ -4,7 +4,6 @@ import io.millrace.client.DialingClients;
 import io.millrace.client.StartPosition;
 import io.millrace.log.simulation.Loss;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
@@ -137,7 +136,6 @@ final class SplitWorld {
             ? Map.of("min.insync.replicas", size == 1 ? "1" : "2", "flush.ms", "3600000")
             : Map.of("min.insync.replicas", "2");
     int partitions = 1 + random.nextInt(2);
-    await(() -> world.image().supports(Feature.SPLITS), () -> "splits are not supported");
     world
         .operator()
         .command(new ControllerCommand.CreateTopic(TOPIC, partitions, size, settings, false));

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
@@ -392,25 +391,6 @@ class DeadLettersTest {
     assertThat(order(DeadLetterAction.CLAIM, 1, 3).runs())
         .containsExactly(
             new Run(1, 1, RecordState.REQUEUED, 1), new Run(2, 3, RecordState.UNREAD, 0));
-  }
-
-  @Test
-  void shouldStoreAndReportNothingNewDuringAnUpgrade() {
-    // given
-    cluster.changeImage(image -> image.withMetadataVersion(Feature.QUEUES.version()));
-    produce(2, JobLog.Job.PLAIN);
-
-    // when
-    drain(REJECT);
-
-    // then
-    assertThat(obstacles()).isEmpty();
-    assertThat(cluster.store.keyCount()).isEqualTo(1);
-    cluster.changeImage(image -> image.withMetadataVersion(Feature.latestVersion()));
-    restart();
-    assertThat(order(REDELIVER).obstacles().get(ShareObstacle.GONE_DEAD_LETTERS)).contains(": 2;");
-    assertThat(order(DeadLetterAction.CLAIM, 0, 2).runs())
-        .containsExactly(new Run(2, 2, RecordState.UNREAD, 0));
   }
 
   @Test

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
@@ -485,22 +484,6 @@ class ShareLeaderTest {
     // then
     status();
     cluster.time.runMs(29_000);
-    assertThat(take(1)).isEmpty();
-  }
-
-  @Test
-  void shouldStoreNoLocksWhileAnOlderNodeMayLead() {
-    // given
-    cluster.changeImage(image -> image.withMetadataVersion(Feature.STORED_LOCKS.version() - 1));
-    produce(1, JobLog.Job.PLAIN);
-
-    // when
-    acknowledge(take(1), RENEW);
-
-    // then
-    assertThat(cluster.store.keyCount()).as("only the head").isEqualTo(1);
-    cluster.changeImage(image -> image.withMetadataVersion(Feature.STORED_LOCKS.version()));
-    replaceLeader();
     assertThat(take(1)).isEmpty();
   }
 

@@ -30,7 +30,6 @@ import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -68,6 +67,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -340,8 +340,7 @@ class NodeGatewayIT {
   void shouldAskTheNewLeaderForOffsetsOnceASilentOneIsFenced() {
     // given
     BlockingQueue<ShardRequest> taken = new LinkedBlockingQueue<>();
-    TypedBus.Registration gateway =
-        nodes.get(ONE).bus.consume(Addresses.shards(new NodeId(ONE)), taken::add);
+    TypedBus.Registration gateway = listenAsGateways((address, request) -> taken.add(request));
     PartitionId[] all = publish(topic(ONE));
     Future<OffsetsReply> asked = nodes.get(TWO).latest(all[0], TestNode.FAR_MS);
     BusNode.until(() -> !taken.isEmpty());
@@ -397,8 +396,7 @@ class NodeGatewayIT {
       AcknowledgeType type, ErrorCode error) {
     // given
     BlockingQueue<ShardRequest> taken = new LinkedBlockingQueue<>();
-    TypedBus.Registration gateway =
-        nodes.get(ONE).bus.consume(Addresses.shards(new NodeId(ONE)), taken::add);
+    TypedBus.Registration gateway = listenAsGateways((address, request) -> taken.add(request));
     var acknowledged = List.of(new Acknowledgement(0, 0, type, 1, Acknowledgement.BACKOFF));
     var entry =
         new ShareRequest.Entry(publish(topic(ONE))[0], acknowledged, ShareRequest.Action.NONE);
@@ -406,9 +404,9 @@ class NodeGatewayIT {
     ShareRequest request =
         ShareRequest.of(
             new Worker("q", "w", 1), List.of(entry), two.version(), TestNode.inMs(TestNode.FAR_MS));
-    var withQueues = two.latest.get().withMetadataVersion(Feature.latestVersion());
+    var image = two.latest.get();
     CompletableFuture<List<ShareResult>> results = new CompletableFuture<>();
-    two.call(() -> two.client.shares(() -> withQueues).exchange(request, results::complete));
+    two.call(() -> two.client.shares(() -> image).exchange(request, results::complete));
     BusNode.until(() -> !taken.isEmpty());
     gateway.close();
 
@@ -429,8 +427,7 @@ class NodeGatewayIT {
   void shouldNotKnowWhatBecameOfABatchWhoseLeaderWasReplaced() throws Exception {
     // given
     BlockingQueue<ShardRequest> taken = new LinkedBlockingQueue<>();
-    TypedBus.Registration gateway =
-        nodes.get(ONE).bus.consume(Addresses.shards(new NodeId(ONE)), taken::add);
+    TypedBus.Registration gateway = listenAsGateways((address, request) -> taken.add(request));
     PartitionId[] all = publish(topic(ONE));
     TestNode two = nodes.get(TWO);
     CompletableFuture<ProduceReply> sent =
@@ -445,18 +442,18 @@ class NodeGatewayIT {
     assertThat(TestNode.get(sent).results().get(0).error()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME);
   }
 
-  /** Publishes a topic that node ONE leads, in a cluster of this metadata version. */
-  private PartitionId publishAt(int metadataVersion) {
+  /** Publishes a topic that node ONE leads. */
+  private PartitionId publishTopic() {
     TopicImage topic = topic(ONE);
     var image = TestImage.of(0, "c", List.of(), List.of(topic));
-    nodes.forEach(node -> TestNode.get(node.publish(image.withMetadataVersion(metadataVersion))));
+    nodes.forEach(node -> TestNode.get(node.publish(image)));
     return topic.partitionId(0);
   }
 
   @Test
   void shouldAnswerAtEachGatewayAddress() {
     // given
-    PartitionId partition = publishAt(Feature.GATEWAYS.version());
+    PartitionId partition = publishTopic();
     openGateway(ONE);
     TestNode two = nodes.get(TWO);
     var entry = new OffsetsRequest.Entry(partition, OffsetsRequest.LATEST);
@@ -477,50 +474,33 @@ class NodeGatewayIT {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"12, 1", "13, 16"})
-  void shouldSpreadLoopsOverTheGatewaysThatAllReleasesHave(int metadataVersion, int gateways) {
+  @Test
+  void shouldSpreadLoopsOverTheGateways() {
     // given
     Queue<Integer> used = new ConcurrentLinkedQueue<>();
-    List<TypedBus.Registration> silent = listenAsGateways(used);
-    PartitionId partition = publishAt(metadataVersion);
+    TypedBus.Registration silent = listenAsGateways((address, request) -> used.add(address));
+    PartitionId partition = publishTopic();
 
     // when
     IntStream.range(0, Addresses.GATEWAY_ADDRESSES).forEach(loop -> latestAtDeadline(partition));
     BusNode.until(() -> used.size() == Addresses.GATEWAY_ADDRESSES);
-    silent.forEach(TypedBus.Registration::close);
+    silent.close();
 
     // then
-    assertThat(Set.copyOf(used)).hasSize(gateways).contains(0);
+    assertThat(Set.copyOf(used)).hasSize(Addresses.GATEWAY_ADDRESSES).contains(0);
   }
 
-  @Test
-  void shouldKeepItsGatewayThroughAnUpgradeWhileAWriteIsUnanswered() {
-    // given
-    Queue<Integer> used = new ConcurrentLinkedQueue<>();
-    List<TypedBus.Registration> silent = listenAsGateways(used);
-    PartitionId[] only = {publishAt(Feature.GATEWAYS.version() - 1)};
-    TestNode two = nodes.get(TWO);
-    var first = two.produce(Acks.ALL, TestNode.FAR_MS, two.version(), only, TestBatches.of(1));
-
-    // when
-    publishAt(Feature.GATEWAYS.version());
-    var second = two.produce(Acks.ALL, TestNode.FAR_MS, two.version(), only, TestBatches.of(1));
-    BusNode.until(() -> used.size() == 2);
-    silent.forEach(TypedBus.Registration::close);
-
-    // then
-    assertThat(used).containsExactly(0, 0);
-    TestNode.get(two.publish(topic(TWO)));
-    TestNode.get(CompletableFuture.allOf(first, second));
-  }
-
-  /** Notes the number of each address of node ONE at which a request arrives, and answers none. */
-  private List<TypedBus.Registration> listenAsGateways(Queue<Integer> used) {
+  /** Takes the requests at each address of node ONE, with its number, and answers none. */
+  private TypedBus.Registration listenAsGateways(BiConsumer<Integer, ShardRequest> taker) {
     TestNode one = nodes.get(ONE);
-    return IntStream.range(0, Addresses.GATEWAY_ADDRESSES)
-        .mapToObj(at -> one.bus.consume(Addresses.shards(one.self, at), request -> used.add(at)))
-        .toList();
+    List<TypedBus.Registration> all =
+        IntStream.range(0, Addresses.GATEWAY_ADDRESSES)
+            .mapToObj(
+                at ->
+                    one.bus.consume(
+                        Addresses.shards(one.self, at), request -> taker.accept(at, request)))
+            .toList();
+    return () -> all.forEach(TypedBus.Registration::close);
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.millrace.bus.client;
 import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.Isolation;
 import io.millrace.model.LogDescription.ActiveProducer;
@@ -54,9 +53,6 @@ public final class BlockingTransactionFinder {
   /** One for each online partition in which readers of committed records wait; never fails. */
   public Future<List<BlockingTransaction>> find(TopicImage topic, long deadlineNanos) {
     ClusterImage image = metadata.image();
-    if (!image.supports(Feature.TRANSACTIONS)) {
-      return Future.succeededFuture(List.of());
-    }
     List<PartitionId> ids =
         topic.partitions().stream()
             .filter(each -> each.leader().isPresent())

@@ -5,15 +5,11 @@ import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
-import io.millrace.model.Feature;
-import io.millrace.model.StreamException;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.share.ShareInspection;
 import io.millrace.model.share.ShareStatus;
 import io.vertx.core.Future;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -42,29 +38,13 @@ final class BusShareClient implements ShareClient {
   public Pending exchange(ShareRequest request, Consumer<List<ShareResult>> whenDone) {
     ShareCall call =
         new ShareCall(loop, ports, request, random.nextInt(Integer.MAX_VALUE), whenDone);
-    Optional<StreamException> refusal = refusal();
-    if (refusal.isPresent()) {
-      call.refuse(refusal.get());
-    } else {
-      call.start();
-    }
+    call.start();
     return call;
   }
 
   @Override
   public Future<List<ShareStatus>> inspect(
       String groupId, List<ShareInspection> entries, long deadlineNanos) {
-    Optional<StreamException> refusal =
-        entries.stream().anyMatch(ShareInspection::isOfDeadLetters)
-            ? image.get().refusal(Feature.QUEUE_RETENTION, "remember dead letters")
-            : refusal();
-    if (refusal.isPresent()) {
-      return Future.succeededFuture(
-          Collections.nCopies(
-              entries.size(),
-              ShareStatus.failed(
-                  refusal.get().code(), String.valueOf(refusal.get().getMessage()))));
-    }
     long version = image.get().version();
     RepeatableCall<ShareInspection, ShareStatus> call =
         new RepeatableCall<>(
@@ -74,9 +54,5 @@ final class BusShareClient implements ShareClient {
             ShareStatus::failed,
             deadlineNanos);
     return call.start(loop, ports, entries, ShareInspection::partition);
-  }
-
-  private Optional<StreamException> refusal() {
-    return image.get().refusal(Feature.QUEUES, "offer queues");
   }
 }

@@ -4,15 +4,12 @@ import io.millrace.bus.Admission;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.Addresses;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -30,9 +27,6 @@ final class LeadingShards implements ShardPorts {
   private final Supplier<ClusterImage> image;
   private final boolean localOnly;
   private final Map<Integer, ShardPort> nodes = new HashMap<>();
-
-  /** The nodes whose ports lead to their first gateway, since they may have no others. */
-  private final Set<Integer> unspread = new HashSet<>();
 
   /**
    * @param localOnly whether requests for partitions that other nodes lead are refused
@@ -84,22 +78,9 @@ final class LeadingShards implements ShardPorts {
     if (number == NOBODY) {
       return closed(localOnly ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.LEADER_NOT_AVAILABLE);
     }
-    return number < localCount() ? local.port(number) : remotePort(number - localCount());
-  }
-
-  /** A port changes its gateway only while it is idle, since a write could overtake another. */
-  private ShardPort remotePort(int node) {
-    ShardPort port = nodes.computeIfAbsent(node, this::toNode);
-    if (unspread.contains(node) && hasGateways() && port.admission().messages() == 0) {
-      unspread.remove(node);
-      port = toNode(node);
-      nodes.put(node, port);
-    }
-    return port;
-  }
-
-  private boolean hasGateways() {
-    return Feature.GATEWAYS.isIn(image.get().metadataVersion());
+    return number < localCount()
+        ? local.port(number)
+        : nodes.computeIfAbsent(number - localCount(), this::toNode);
   }
 
   private static ShardPort closed(ErrorCode answer) {
@@ -116,12 +97,7 @@ final class LeadingShards implements ShardPorts {
    * limits the bytes in flight.
    */
   private ShardPort toNode(int node) {
-    int gateway = 0;
-    if (hasGateways()) {
-      gateway = Math.floorMod(self.value() + loop.number(), Addresses.GATEWAY_ADDRESSES);
-    } else {
-      unspread.add(node);
-    }
+    int gateway = Math.floorMod(self.value() + loop.number(), Addresses.GATEWAY_ADDRESSES);
     return new ShardPort(
         true,
         loop.bus().sender(Addresses.shards(new NodeId(node), gateway)),

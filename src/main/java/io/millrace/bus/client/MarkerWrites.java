@@ -6,7 +6,6 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.KeyOffsets;
 import io.millrace.model.OffsetResult;
@@ -177,9 +176,6 @@ public final class MarkerWrites {
       KeyForm form, int own, Map<Integer, List<RecordHeader>> holders) {
     Map<Integer, ByteBuffer> markers = new TreeMap<>();
     holders.forEach((partition, headers) -> markers.put(partition, marker(form, true, headers)));
-    if (!clients.image().supports(Feature.MOVED_KEY_MARKERS)) {
-      return markers;
-    }
     for (TopicSplits.Boundary ancestor : topic.splits().ancestorsOf(own)) {
       List<RecordHeader> headers = holders.get(ancestor.partition());
       if (headers != null) {
@@ -365,7 +361,7 @@ public final class MarkerWrites {
         .append(
             new ProduceRequest.Entry(
                     topic.partitionId(partition), batch, Optional.empty(), AppendOrigin.ERASURE)
-                .placedBy(partitionCount, clients.image()),
+                .placedBy(partitionCount),
             deadlineNanos)
         .map(
             result -> {

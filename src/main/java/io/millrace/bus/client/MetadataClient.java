@@ -1,14 +1,11 @@
 package io.millrace.bus.client;
 
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -33,16 +30,8 @@ public interface MetadataClient extends CommandClient {
    */
   Subscription onImage(Consumer<ClusterImage> listener);
 
-  /**
-   * Changes users, ACLs or quotas; returns how many changed. Fails with UNSUPPORTED_VERSION while
-   * some broker does not know them.
-   */
+  /** Changes users, ACLs or quotas; returns how many changed. */
   default Future<Integer> changeAccess(AccessChange change) {
-    Optional<StreamException> refusal =
-        image().refusal(Feature.ACCESS_CONTROL, "store users, ACLs and quotas");
-    if (refusal.isPresent()) {
-      return Future.failedFuture(refusal.get());
-    }
     return execute(new ControllerCommand.ChangeAccess(change)).map(ControllerResult.Done::count);
   }
 

@@ -1,7 +1,6 @@
 package io.millrace.bus.client;
 
 import io.millrace.bus.request.OffsetsRequest;
-import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
@@ -140,7 +139,7 @@ public final class ProgressFinder {
                 topic.partitionId(each.partition()),
                 OffsetsRequest.LATEST,
                 -1,
-                supported(Isolation.COMMITTED)));
+                Isolation.COMMITTED));
       }
     }
     return partitions
@@ -178,8 +177,7 @@ public final class ProgressFinder {
             .toList();
     List<PartitionProgress> wanted = new ArrayList<>();
     for (int i = 0; i < open.size(); i++) {
-      if (i < largest
-          || (open.get(i).lag() <= SMALL_LAG && metadata.image().supports(Feature.TRANSACTIONS))) {
+      if (i < largest || open.get(i).lag() <= SMALL_LAG) {
         wanted.add(open.get(i));
       }
     }
@@ -190,7 +188,7 @@ public final class ProgressFinder {
                     new RecordTimes.Start(
                         each.id(),
                         Math.max(each.firstUnread(), each.first().offset()),
-                        supported(each.isolation())))
+                        each.isolation()))
             .toList();
     return new RecordTimes(partitions, metadata.image(), deadlineNanos)
         .find(starts)
@@ -204,10 +202,5 @@ public final class ProgressFinder {
                   .map(each -> each.with(firsts.getOrDefault(each.id(), each.first())))
                   .toList();
             });
-  }
-
-  /** The isolation to ask partitions for: committed reads only once all nodes know them. */
-  public Isolation supported(Isolation wanted) {
-    return metadata.image().supports(Feature.TRANSACTIONS) ? wanted : Isolation.UNCOMMITTED;
   }
 }

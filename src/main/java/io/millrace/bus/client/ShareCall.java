@@ -9,7 +9,6 @@ import io.millrace.bus.request.ShareRequest.Action;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.bus.request.ShareResult.Fetched;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.StreamException;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
@@ -74,15 +73,6 @@ final class ShareCall implements ShareClient.Pending {
     this.waitUntilNanos = loop.nowNanos() + TimeUnit.MILLISECONDS.toNanos(request.maxWaitMs());
     this.results = new ShareResult[request.entries().size()];
     Arrays.fill(results, ShareResult.NOTHING);
-  }
-
-  void refuse(StreamException cause) {
-    Arrays.setAll(
-        results,
-        i ->
-            ShareResult.failed(
-                request.entries().get(i), cause.code(), String.valueOf(cause.getMessage())));
-    answer();
   }
 
   void start() {

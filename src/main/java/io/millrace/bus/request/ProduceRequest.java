@@ -4,9 +4,7 @@ import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.ClientCondition;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicSplits;
 import io.millrace.model.transaction.ProducerTransaction;
 import java.util.List;
@@ -31,8 +29,6 @@ public record ProduceRequest(
    * @param condition the server's own condition for appending the batch
    * @param origin who appends it
    * @param transaction of a client; without it, a batch that begins a transaction is refused
-   * @param clientCondition sent to other nodes, so only once all know {@link
-   *     io.millrace.model.Feature#KEY_INDEX}
    * @param partitionCount by which its keys were placed, or {@link TopicSplits#NO_COUNT}
    */
   public record Entry(
@@ -107,11 +103,9 @@ public record ProduceRequest(
       this(partition, batch, Optional.empty(), AppendOrigin.CLIENT, Optional.of(transaction));
     }
 
-    /** The same batch with its partition count, if all nodes know splits. */
-    public Entry placedBy(int count, ClusterImage image) {
-      return image.supports(Feature.SPLITS)
-          ? new Entry(partition, batch, condition, origin, transaction, clientCondition, count)
-          : this;
+    /** The same batch with its partition count. */
+    public Entry placedBy(int count) {
+      return new Entry(partition, batch, condition, origin, transaction, clientCondition, count);
     }
   }
 }

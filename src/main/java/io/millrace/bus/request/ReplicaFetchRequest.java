@@ -17,12 +17,10 @@ import java.util.List;
  *     least one batch
  * @param waitUntilNanos monotonic: how long a shard without new records waits for some
  * @param deadlineNanos monotonic; a request that is read later is not executed
- * @param hasReaders whether consumers read the follower, and so wait for each new high watermark;
- *     only once all nodes know {@code Feature.REPLICA_STREAMS}
+ * @param hasReaders whether consumers read the follower, and so wait for each new high watermark
  * @param idleMs how long the partitions of an idle fetch wait beyond {@code waitUntilNanos}, which
  *     is when its first heartbeat is due
- * @param heartbeatMs the time between the heartbeats of an idle fetch, and 0 in any other; only
- *     once all nodes know {@code Feature.IDLE_FETCHES}
+ * @param heartbeatMs the time between the heartbeats of an idle fetch, and 0 in any other
  */
 public record ReplicaFetchRequest(
     long correlationId,

@@ -1,6 +1,5 @@
 package io.millrace.cli.apply;
 
-import io.millrace.model.Feature;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.RetentionChange;
 import io.millrace.model.config.SettingValues;
@@ -60,12 +59,11 @@ record RetentionSteps(
   }
 
   private SettingValues unchanged(SettingValues defaults) {
-    return TieredTopics.inForce(
-        topic, TopicSettings.of(own.before()), defaults, Feature.latestVersion());
+    return TieredTopics.inForce(topic, TopicSettings.of(own.before()), defaults);
   }
 
   private SettingValues changed(SettingValues defaults) {
     return TieredTopics.afterChanges(
-        topic, TopicSettings.of(own.before()), own.changes(), defaults, Feature.latestVersion());
+        topic, TopicSettings.of(own.before()), own.changes(), defaults);
   }
 }

@@ -9,7 +9,6 @@ import io.millrace.client.Admin;
 import io.millrace.client.TopicDetails;
 import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.AutomaticIdWindow;
@@ -268,9 +267,7 @@ final class TopicPlanner {
 
   private void requireConfirmedEndOfTiering(Topic topic, SettingChanges own) {
     SettingValues now = TopicSettings.of(own.before());
-    SettingValues next =
-        TieredTopics.afterChanges(
-            topic.name(), now, own.changes(), newDefaults, Feature.latestVersion());
+    SettingValues next = TieredTopics.afterChanges(topic.name(), now, own.changes(), newDefaults);
     if (knowsDefaults
         && now.get(TopicSettings.REMOTE_STORAGE_ENABLE)
         && !next.get(TopicSettings.REMOTE_STORAGE_ENABLE)

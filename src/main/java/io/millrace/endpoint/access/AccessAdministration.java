@@ -10,7 +10,6 @@ import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.report.AclReport;
 import io.millrace.bus.report.Reports;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
@@ -223,7 +222,6 @@ public final class AccessAdministration {
           "the principal is '%s', expected the name of one group; the user '*' stands for everybody"
               .formatted(group));
     }
-    control.image().require(Feature.GROUP_PRINCIPALS, "match '" + group + "' in an ACL");
     if (acl.permission() == Permission.DENY && !control.tokenNames().hasGroups()) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
@@ -233,11 +231,7 @@ public final class AccessAdministration {
   }
 
   private void requireEffectiveHost(Acl acl) {
-    if (acl.hasValidHost()) {
-      control
-          .image()
-          .require(Feature.ADDRESS_RANGES, "match the host '" + acl.host() + "' in an ACL");
-    } else if (acl.permission() == Permission.DENY || acl.host().contains("/")) {
+    if (!acl.hasValidHost() && (acl.permission() == Permission.DENY || acl.host().contains("/"))) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
           "the host is '%s', which no client has; expected an IP address, a range such as 10.0.0.0/8, or *"

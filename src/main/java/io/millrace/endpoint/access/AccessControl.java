@@ -5,7 +5,6 @@ import io.millrace.access.CurrentAuthorizer;
 import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.report.AclReport;
-import io.millrace.model.Feature;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessDecision;
@@ -113,11 +112,6 @@ public final class AccessControl {
             acl.pattern().type(),
             acl.pattern().name())
         .allowed();
-  }
-
-  /** Whether ACLs bind clients, and all brokers know that. */
-  boolean isEnforced() {
-    return refuses() && image().supports(Feature.ACCESS_CONTROL);
   }
 
   /** Whether {@code cluster require-login} is in force. */

@@ -10,7 +10,6 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.access.Authorizer;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TicketProducerIds;
 import io.millrace.model.TopicId;
@@ -158,37 +157,16 @@ public final class ClientAccess {
 
   /** The client, if ACLs limit what it may read. */
   Optional<Reader> reader() {
-    if (!control.isEnforced()) {
+    if (!control.refuses()) {
       return Optional.empty();
     }
     // Each heartbeat has the groups anew, so those that no rule names need not be stored.
     List<String> groups =
-        control.image().supports(Feature.GROUP_PRINCIPALS)
-            ? control.authorizer().relevant(client.groups()).stream()
-                .map(Principal::name)
-                .sorted()
-                .toList()
-            : List.of();
+        control.authorizer().relevant(client.groups()).stream()
+            .map(Principal::name)
+            .sorted()
+            .toList();
     return Optional.of(new Reader(client.principal().name(), groups, client.address()));
-  }
-
-  /**
-   * @throws StreamException UNSUPPORTED_VERSION if some nodes would not see the client's groups or
-   *     the limits in its ticket
-   */
-  void requireTicketsWith(Scope scope) {
-    if (!scope.where().isEmpty()) {
-      control.image().require(Feature.TICKET_CONDITIONS, "issue tickets with a condition");
-    }
-    if (scope.limitsWritesOrFields()) {
-      control
-          .image()
-          .require(
-              Feature.TICKET_WRITES_AND_FIELDS, "issue tickets with select or writeKeyPrefixes");
-    }
-    if (!client.groups().isEmpty()) {
-      control.image().require(Feature.GROUP_PRINCIPALS, "issue tickets to users with groups");
-    }
   }
 
   /** The producers of a client that sends plain records, for a topic that it may write to. */
@@ -203,14 +181,6 @@ public final class ClientAccess {
             Stream.of(Objects.requireNonNull(identity().ticketKey())),
             control.image().access().keys(KeyPurpose.TICKETS).stream())
         .toList();
-  }
-
-  void requirePersonalTickets() {
-    control
-        .image()
-        .require(
-            Feature.PERSONAL_TICKETS,
-            "issue tickets with a subject, permissions or so many prefixes");
   }
 
   /**

@@ -166,7 +166,7 @@ public final class ClientLogins {
    *
    * @param label what the ticket is for
    * @throws StreamException POLICY_VIOLATION if the issuer has not logged in itself, or the cluster
-   *     has no key yet; UNSUPPORTED_VERSION if some nodes would not see its groups
+   *     has no key yet
    */
   public String issueTicket(
       ClientAccess access, Scope scope, TicketHolder holder, long validMs, String label) {
@@ -182,10 +182,6 @@ public final class ClientLogins {
                   + " authentication over HTTP, or as sasl.username and sasl.password in Java"
               : "tickets are issued by authenticated users, and not by other tickets");
     }
-    access.requireTicketsWith(scope);
-    if (holder.isNamed() || scope.needsPersonalTickets()) {
-      access.requirePersonalTickets();
-    }
     String ticket =
         authenticator
             .tickets()
@@ -194,7 +190,7 @@ public final class ClientLogins {
                 () ->
                     new StreamException(
                         ErrorCode.POLICY_VIOLATION,
-                        "the cluster has no key for tickets before all its nodes are upgraded"));
+                        "the cluster has no key for tickets yet; retry shortly"));
     if (ticket.length() > maxTicketBytes) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,

@@ -12,7 +12,6 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.CommandClient;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.LossReport;
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
@@ -80,8 +79,7 @@ public final class ControllerAccess implements CommandClient {
     ClusterImage image = control.image();
     NodeRemoval removal = new NodeRemoval(image, node);
     RemovalReport report = removal.report(topic -> access.allows(DESCRIBE, TOPIC, topic.value()));
-    // A controller of an earlier release could not even read the command to forget.
-    if (dryRun || (forget && !image.supports(Feature.SAFE_OPERATIONS))) {
+    if (dryRun) {
       return (forget ? removal.forgetRefusal() : removal.drainRefusal())
           .map(Future::<RemovalReport>failedFuture)
           .orElseGet(() -> Future.succeededFuture(report));
@@ -117,7 +115,6 @@ public final class ControllerAccess implements CommandClient {
   }
 
   private Future<Void> store(String issuer, String subject) {
-    control.image().require(Feature.STORED_DISCONNECTS, "store a disconnect");
     return control
         .metadata()
         .execute(
@@ -136,7 +133,6 @@ public final class ControllerAccess implements CommandClient {
   /** Asks for the effect of moves on disks, which changes nothing. */
   public Future<MovePlan> planMoves(MovePlan.Action action, Optional<NodeId> node) {
     access.require(DESCRIBE);
-    control.image().require(Feature.DISK_REPORTS, "show a plan of moves");
     return control
         .metadata()
         .execute(new ControllerCommand.PlanMoves(action, node))
@@ -155,12 +151,8 @@ public final class ControllerAccess implements CommandClient {
   /** Changes the replication factor of a topic; its replicas are added and removed afterwards. */
   public Future<TopicImage> alterReplicationFactor(TopicName name, int factor) {
     TopicImage before = access.requireTopic(ALTER, name.value());
-    Optional<StreamException> refusal =
-        control.image().refusal(Feature.SAFE_OPERATIONS, "change a replication factor");
-    return refusal.isPresent()
-        ? Future.failedFuture(refusal.get())
-        : execute(new ControllerCommand.AlterReplicationFactor(name, factor))
-            .map(done -> control.image().topic(name).orElse(before));
+    return execute(new ControllerCommand.AlterReplicationFactor(name, factor))
+        .map(done -> control.image().topic(name).orElse(before));
   }
 
   /**
@@ -173,7 +165,6 @@ public final class ControllerAccess implements CommandClient {
     access.require(ALTER_CONFIGS);
     // Before they are sent, so that only a few short values travel and reach the audit log.
     Map<String, String> checked = LiveSettings.checked(changes, node.isPresent());
-    control.image().require(Feature.BROKER_SETTINGS, "change broker settings");
     return execute(new ControllerCommand.AlterBrokerSettings(node, checked, validateOnly))
         .map(ControllerResult.Done::count);
   }
@@ -181,11 +172,6 @@ public final class ControllerAccess implements CommandClient {
   /** Lets partitions continue without lost records; see {@link ControllerCommand.AcceptLoss}. */
   public Future<List<LossReport>> acceptLoss(
       TopicName name, List<Integer> partitions, boolean dryRun) {
-    Optional<StreamException> refusal =
-        control.image().refusal(Feature.SAFE_OPERATIONS, "accept a loss");
-    if (access.allows(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME) && refusal.isPresent()) {
-      return Future.failedFuture(refusal.get());
-    }
     return execute(new ControllerCommand.AcceptLoss(name, partitions, dryRun))
         .map(done -> done.results().stream().map(ControllerAccess::report).toList());
   }

@@ -6,7 +6,6 @@ import io.millrace.endpoint.access.ClusterOutlines;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.BackupProgress;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
@@ -79,7 +78,6 @@ public final class BackupAdmin {
   }
 
   private void requireBackups(ClusterImage image) {
-    image.require(Feature.REQUESTED_BACKUPS, "request a backup");
     if (settings.get(RemoteSettings.STORAGE_URL).isEmpty()) {
       throw refused("it has no object store outside its data directory; set remote.storage.url");
     } else if (image.tiers().owner().isReadOnly() || image.tiers().owner().isRestoring()) {

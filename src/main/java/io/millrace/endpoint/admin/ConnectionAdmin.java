@@ -5,7 +5,6 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;
@@ -126,9 +125,6 @@ public final class ConnectionAdmin {
 
   /** Completes with false if the disconnect is not known to be stored in time. */
   private Future<Boolean> store(Supplier<Future<Void>> command) {
-    if (!services.image().supports(Feature.STORED_DISCONNECTS)) {
-      return Future.succeededFuture(false);
-    }
     Promise<Boolean> isStored = Promise.promise();
     services.after(STORE_WAIT_MS, () -> isStored.tryComplete(false));
     command

@@ -13,7 +13,6 @@ import io.millrace.endpoint.access.RemovalOrders;
 import io.millrace.model.ErasureReceipt;
 import io.millrace.model.ErasureStatus;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ErasableTopics;
 import io.millrace.model.image.ClusterImage;
@@ -97,7 +96,6 @@ public final class ErasureAdmin {
 
   private TopicImage erasable(String name, boolean isOfWholeKey) {
     TopicImage topic = access.requireTopic(DELETE, name);
-    services.image().require(Feature.ERASURE, "erasing records");
     topic.requireUnprotected();
     ErasableTopics.obstacle(topic.name(), topic.settings(), isOfWholeKey)
         .ifPresent(

@@ -370,10 +370,7 @@ public final class GroupAdmin {
             .map(
                 each ->
                     new OffsetsRequest.Entry(
-                        topic.partitionId(each.partition()),
-                        timestampMs,
-                        -1,
-                        finder.supported(Isolation.COMMITTED)))
+                        topic.partitionId(each.partition()), timestampMs, -1, Isolation.COMMITTED))
             .toList();
     return services
         .clients()

@@ -5,7 +5,6 @@ import io.millrace.bus.report.LinkReport;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
@@ -190,9 +189,6 @@ public final class LinkAdmin {
   public Future<Void> promote(
       String name, List<String> topics, List<String> accepted, long timeoutMs) {
     access.require(Operation.ALTER);
-    services
-        .image()
-        .require(Feature.LINK_SAFEGUARDS, "promote a link ('millrace link failover' works now)");
     PromotionTerms.requireNames(accepted);
     if (timeoutMs < 0) {
       throw new StreamException(
@@ -213,8 +209,6 @@ public final class LinkAdmin {
   public Future<LinkComparison> compare(String name, ComparisonRequest request) {
     access.require(Operation.ALTER);
     ClusterImage image = services.image();
-    image.require(
-        Feature.LINK_SAFEGUARDS, "compare or promote a link ('millrace link failover' works now)");
     image.requireLink(name);
     PromotionTerms.requireNames(request.accepted());
     Set<TopicName> mirrors =
@@ -240,7 +234,6 @@ public final class LinkAdmin {
 
   private Future<Void> change(String name, LinkChange change) {
     access.require(Operation.ALTER);
-    services.image().require(Feature.LINKS, "link clusters");
     return access.controller().execute(new ControllerCommand.ChangeLink(name, change)).mapEmpty();
   }
 

@@ -10,7 +10,6 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
@@ -98,7 +97,6 @@ public final class MaintenanceAdmin {
     ClusterImage image = services.image();
     if (image.brokers().size() < 2
         || !access.allows(Operation.DESCRIBE, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)
-        || !image.supports(Feature.DISK_REPORTS)
         || services.lease().lapsedMs() > 0) {
       return Future.succeededFuture(Optional.empty());
     }

@@ -17,7 +17,6 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.access.Operation;
-import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
@@ -27,7 +26,6 @@ import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupReply.PartitionResult;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
-import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.QueueDescription;
@@ -366,12 +364,6 @@ public final class QueueAdmin {
    */
   public Future<Map<String, String>> alter(String group, Map<String, String> changes) {
     access.require(ALTER_CONFIGS, GROUP, group);
-    OwnGroupSettings.checkReadable(
-        changes.keySet(),
-        services.image().brokers().stream()
-            .mapToInt(BrokerImage::supportedVersion)
-            .min()
-            .orElse(0));
     return new QueueDefaults(services)
         .withChanges(group, changes)
         .compose(all -> access.controller().execute(new ControllerCommand.AlterGroup(group, all)))

@@ -9,7 +9,6 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.SplitReport;
 import io.millrace.model.StreamException;
@@ -73,7 +72,6 @@ public final class SplitAdmin {
   public Future<SplitReport> split(
       String name, int parents, boolean dryRun, boolean force, int timeoutMs) {
     TopicImage topic = access.requireTopic(Operation.ALTER, name);
-    services.image().require(Feature.SPLITS, "split a topic");
     long waitMs = Math.min(timeoutMs, services.requestTimeoutMs().getAsLong());
     long deadlineNanos = services.inMs(waitMs);
     Future<TopicImage> planned = begin(topic, parents, true);

@@ -20,7 +20,6 @@ import io.millrace.endpoint.admin.ClusterAdmin;
 import io.millrace.endpoint.admin.MaintenanceAdmin;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
@@ -266,22 +265,10 @@ final class ClusterRoutes implements HttpRoutes {
         .put("underReplicatedPartitionCount", summary.underReplicated());
   }
 
-  /** What all nodes support, and the console has a section for. */
+  /** The sections of the console that this cluster has. */
   private static JsonArray features(ClusterImage image) {
-    JsonArray features = new JsonArray();
-    if (image.supports(Feature.TRANSACTIONS)) {
-      features.add("transactions");
-    }
-    if (image.supports(Feature.ACCESS_CONTROL)) {
-      features.add("schemas").add("users");
-    }
-    if (image.supports(Feature.BROKER_SETTINGS)) {
-      features.add("config");
-    }
-    if (image.supports(Feature.LINKS)) {
-      features.add("links");
-    }
-    if (image.supports(Feature.DISK_REPORTS) && image.brokers().size() > 1) {
+    JsonArray features = JsonArray.of("transactions", "schemas", "users", "config", "links");
+    if (image.brokers().size() > 1) {
       features.add("plans");
     }
     return features;

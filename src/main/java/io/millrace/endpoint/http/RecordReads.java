@@ -10,7 +10,6 @@ import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
@@ -117,11 +116,7 @@ final class RecordReads {
     OffsetsRequest request =
         new OffsetsRequest(
             List.of(
-                new OffsetsRequest.Entry(
-                    query.partition(),
-                    query.offset(),
-                    -1,
-                    sessions.readIsolation(query.isolation()))),
+                new OffsetsRequest.Entry(query.partition(), query.offset(), -1, query.isolation())),
             metadata.image().version(),
             deadline(ReadQuery.MAX_WAIT_MS));
     return partitions
@@ -170,7 +165,6 @@ final class RecordReads {
     private boolean waits;
     private long deadlineNanos;
     private PartitionClient.@Nullable Waiting fetch;
-    private Isolation readAs;
     private final @Nullable FilteredRead filtered;
     private boolean isBetweenFetches;
     private int timeouts;
@@ -193,14 +187,12 @@ final class RecordReads {
               ? null
               : new FilteredRead(sessions, query, access, offset, maxBytes);
       this.waits = waitMs > 0;
-      this.readAs = query.isolation();
       this.deadlineNanos = deadline(Math.max(waitMs, 1));
 
       answer.future().onComplete(done -> kept.release());
     }
 
     void fetch() {
-      readAs = sessions.readIsolation(query.isolation());
       int readBytes = filtered == null ? maxBytes : Scan.BLOCK_BYTES;
       FetchRequest request =
           new FetchRequest(
@@ -210,7 +202,7 @@ final class RecordReads {
                       offset,
                       -1,
                       readBytes,
-                      readAs,
+                      query.isolation(),
                       filtered == null ? Optional.empty() : filtered.hint())),
               waits ? 1 : 0,
               readBytes,
@@ -238,12 +230,6 @@ final class RecordReads {
 
     private void onResult(ReadResult result) {
       if (result.error() == ErrorCode.REQUEST_TIMED_OUT && !closed && ++timeouts < MAX_TIMEOUTS) {
-        fetchAgain();
-        return;
-      }
-      if (readAs != sessions.readIsolation(query.isolation())) {
-        // Transactions have been offered since it began to wait, and the records may be of one.
-        result.releaseRecords();
         fetchAgain();
         return;
       }

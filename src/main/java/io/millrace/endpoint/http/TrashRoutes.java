@@ -5,11 +5,9 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.TrashAdmin;
-import io.millrace.model.Feature;
 import io.millrace.model.Removal;
 import io.millrace.model.TrashListing;
 import io.millrace.model.access.Operation;
-import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -45,7 +43,6 @@ final class TrashRoutes implements HttpRoutes {
   }
 
   private JsonObject withRestored(TrashListing listing, ClientAccess access) {
-    ClusterImage image = admin.clients().image();
     List<String> restored =
         listing.entries().stream()
             .filter(entry -> entry.reason().equals(Removal.Folder.TOPIC_DELETED.label()))
@@ -58,10 +55,7 @@ final class TrashRoutes implements HttpRoutes {
                         .isPresent())
             .toList();
     JsonObject json = new JsonObject(listing.toJson());
-    // Before that feature, no topic has the version of its creation.
-    return restored.isEmpty() || !image.supports(Feature.NEW_TOPICS)
-        ? json
-        : json.put("restored", restored);
+    return restored.isEmpty() ? json : json.put("restored", restored);
   }
 
   private void purge(RoutingContext context, ClientAccess access) {

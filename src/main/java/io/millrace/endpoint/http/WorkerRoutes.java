@@ -88,7 +88,6 @@ final class WorkerRoutes implements HttpRoutes {
       answer(context, new QueueTake(sessions, access, options));
     } catch (StreamException e) {
       RefusedStream.refuse(
-              sessions,
               e,
               () ->
                   QueueTake.storeAttempt(

@@ -62,13 +62,8 @@ public abstract class ApiHandler<T extends ApiMessage> {
     return minVersion;
   }
 
-  /** Whether the cluster supports this API at present; it always does once it did. */
-  protected boolean isSupported() {
-    return true;
-  }
-
   final boolean serves(short version) {
-    return isSupported() && version >= minVersion && version <= maxVersion;
+    return version >= minVersion && version <= maxVersion;
   }
 
   /**

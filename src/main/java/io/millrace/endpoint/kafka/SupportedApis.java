@@ -33,10 +33,10 @@ public final class SupportedApis {
     return handlers.values();
   }
 
-  /** The versions of the APIs that the cluster supports at present. */
+  /** The versions of the APIs that this node serves. */
   public ApiVersionCollection versions() {
     ApiVersionCollection versions = new ApiVersionCollection();
-    all().stream().filter(ApiHandler::isSupported).forEach(each -> versions.add(range(each)));
+    all().forEach(each -> versions.add(range(each)));
     return versions;
   }
 

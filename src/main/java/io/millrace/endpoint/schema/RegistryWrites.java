@@ -1,6 +1,5 @@
 package io.millrace.endpoint.schema;
 
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.ServerSettings;
@@ -132,18 +131,9 @@ final class RegistryWrites {
     }
   }
 
-  /** Sets {@code validateNewSchemas}, which the coordinator of an older release does not know. */
+  /** Sets {@code validateNewSchemas}. */
   Future<SchemaReply> setValidation(String subject, boolean validates) {
-    return services
-        .coordinator()
-        .cluster()
-        .refusal(Feature.SCHEMA_VALIDATION_SETTING, "set validateNewSchemas")
-        .map(
-            refusal ->
-                Future.<SchemaReply>failedFuture(
-                    new SchemaException(
-                        SchemaError.NOT_PERMITTED, String.valueOf(refusal.getMessage()))))
-        .orElseGet(() -> ask(new SchemaRequest.SetValidation(subject, validates)));
+    return ask(new SchemaRequest.SetValidation(subject, validates));
   }
 
   /** Makes another change; fails if it is refused. */

@@ -36,8 +36,7 @@ public final class FirstAttempt {
                 partitions.isEmpty()
                     ? Future.succeededFuture()
                     : loop.clients()
-                        .endOffsets(
-                            partitions, loop.readIsolation(asked), loop.inMs(ENDS_TIMEOUT_MS))
+                        .endOffsets(partitions, asked, loop.inMs(ENDS_TIMEOUT_MS))
                         .map(ends -> subscription.withEnds(known(partitions, ends)))
                         .compose(requests::ask));
   }

@@ -2,7 +2,6 @@ package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.filter.Query;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.keys.KeyHint;
 import io.millrace.model.keys.KeyRanges;
@@ -53,7 +52,7 @@ public final class KeyHints {
   /** The hint for one read; see {@link KeyHint}. */
   public Optional<KeyHint> of(
       PartitionId partition, long endOffset, boolean isBackward, long records) {
-    if (keys == null || !loop.image().supports(Feature.KEY_HISTORY)) {
+    if (keys == null) {
       return Optional.empty();
     }
     // A partition without an index only counts the read, for which it needs no keys.

@@ -1,7 +1,6 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
@@ -24,12 +23,11 @@ public final class RefusedStream implements OpenStream {
    *
    * @param storeAttempt see {@link #refuse}
    */
-  public static OpenStream unless(
-      SessionLoop loop, Supplier<OpenStream> create, Supplier<Future<?>> storeAttempt) {
+  public static OpenStream unless(Supplier<OpenStream> create, Supplier<Future<?>> storeAttempt) {
     try {
       return create.get();
     } catch (StreamException e) {
-      return new RefusedStream(refuse(loop, e, storeAttempt));
+      return new RefusedStream(refuse(e, storeAttempt));
     }
   }
 
@@ -40,10 +38,8 @@ public final class RefusedStream implements OpenStream {
    *
    * @throws StreamException any other refusal
    */
-  public static <T> Future<T> refuse(
-      SessionLoop loop, StreamException refusal, Supplier<Future<?>> storeAttempt) {
-    if (refusal.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-        || !loop.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
+  public static <T> Future<T> refuse(StreamException refusal, Supplier<Future<?>> storeAttempt) {
+    if (refusal.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       throw refusal;
     }
     return storeAttempt

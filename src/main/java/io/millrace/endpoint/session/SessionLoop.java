@@ -11,7 +11,6 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -444,11 +443,6 @@ public final class SessionLoop implements AutoCloseable {
     return services.clients().image();
   }
 
-  /** The isolation level at which partitions are read for clients who ask for this one. */
-  public Isolation readIsolation(Isolation asked) {
-    return image().supports(Feature.TRANSACTIONS) ? asked : Isolation.UNCOMMITTED;
-  }
-
   /**
    * What clients see of the records of a read. References are shared with the slice.
    *
@@ -456,7 +450,7 @@ public final class SessionLoop implements AutoCloseable {
    */
   public RecordSlice visible(Isolation asked, ReadResult result, RecordSlice slice)
       throws IOException {
-    return asked == Isolation.UNCOMMITTED && image().supports(Feature.TRANSACTIONS)
+    return asked == Isolation.UNCOMMITTED
         ? CommittedSlice.withoutMarkers(slice)
         : CommittedSlice.of(result, slice);
   }

@@ -58,8 +58,7 @@ public final class SharedOffsets {
 
   /** The question for the end of a partition, as a client with this isolation level sees it. */
   public OffsetsRequest.Entry endOf(PartitionId partition, Isolation asked) {
-    return new OffsetsRequest.Entry(
-        partition, OffsetsRequest.LATEST, -1, loop.readIsolation(asked));
+    return new OffsetsRequest.Entry(partition, OffsetsRequest.LATEST, -1, asked);
   }
 
   /** Finds the offset up to which the leader's log is that of an earlier epoch (KIP-320). */

@@ -223,8 +223,7 @@ final class TransactionalProducer {
             new ProducerTransaction(transactionalId, TransactionVersion.V2));
     return services
         .clients()
-        .append(
-            entry.placedBy(partition.partitionCount(), services.clients().image()), deadlineNanos)
+        .append(entry.placedBy(partition.partitionCount()), deadlineNanos)
         .map(
             result -> {
               if (result.error() != ErrorCode.NONE) {

@@ -1,6 +1,5 @@
 package io.millrace.model.config;
 
-import io.millrace.model.Feature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -38,7 +37,6 @@ final class FixedTopicSettings {
   private static <T> Setting<T> restricted(String reason, Setting<T> setting) {
     String value = setting.defaultText();
     return setting
-        .since(Feature.KAFKA_TOPIC_SETTINGS)
         .notMirrored()
         .restricted(
             "only " + (value.isEmpty() ? "an empty list" : value) + ": " + reason,

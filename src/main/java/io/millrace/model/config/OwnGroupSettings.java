@@ -124,14 +124,8 @@ public final class OwnGroupSettings {
    * @throws StreamException INVALID_CONFIG if some nodes run an older release
    */
   public static void checkReadable(Set<String> names, int metadataVersion) {
-    boolean hasLaterHint =
-        names.contains(CONSUMER_ASSIGNMENT_INTERVAL_MS.name())
-            || names.contains(CONSUMER_ASSIGNOR_OFFLOAD_ENABLE.name());
-    boolean isOfQueue = OwnShareSettings.ALL.stream().map(Setting::name).anyMatch(names::contains);
-    if (!(hasLaterHint ? Feature.SETTING_HINTS : Feature.GROUP_SETTINGS).isIn(metadataVersion)
-        || (names.contains(OwnShareSettings.AUTOMATIC.name())
-            && !Feature.AUTOMATIC_QUEUE_SETTINGS.isIn(metadataVersion))
-        || (isOfQueue && !Feature.QUEUES.isIn(metadataVersion))) {
+    if (names.contains(OwnShareSettings.AUTOMATIC.name())
+        && !Feature.AUTOMATIC_QUEUE_SETTINGS.isIn(metadataVersion)) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
           "cannot store group settings yet: some nodes of this cluster run an older release that"

@@ -35,7 +35,7 @@ public final class Setting<T> {
   private final String name;
   private final T defaultValue;
   private final Values<T> values;
-  private final TopicTraits<T> traits;
+  private final TopicTraits traits;
   private final String documentation;
   private final SettingScope scope;
 
@@ -43,7 +43,7 @@ public final class Setting<T> {
       String name,
       T defaultValue,
       Values<T> values,
-      TopicTraits<T> traits,
+      TopicTraits traits,
       String documentation,
       SettingScope scope) {
     this.scope = scope;
@@ -288,17 +288,7 @@ public final class Setting<T> {
    * name.
    */
   Setting<T> since(Feature feature) {
-    return valuesSince(feature, value -> true);
-  }
-
-  /** The same topic setting, which has only its default until all nodes have the feature. */
-  Setting<T> changeableSince(Feature feature) {
-    return valuesSince(feature, value -> !value.equals(defaultValue));
-  }
-
-  /** The same topic setting, with some values refused until all nodes have the feature. */
-  Setting<T> valuesSince(Feature feature, Predicate<T> isNew) {
-    return with(traits.with(new TopicTraits.Gate<>(feature, isNew)));
+    return with(traits.since(feature));
   }
 
   /** The same topic setting, which keeps its value when Kafka's AlterConfigs omits it. */
@@ -316,7 +306,7 @@ public final class Setting<T> {
     return with(traits.with(TopicTraits.Flag.WITHOUT_BROKER_DEFAULT));
   }
 
-  private Setting<T> with(TopicTraits<T> changed) {
+  private Setting<T> with(TopicTraits changed) {
     return new Setting<>(name, defaultValue, values, changed, documentation, scope);
   }
 
@@ -325,8 +315,8 @@ public final class Setting<T> {
   }
 
   /** Whether nodes of a metadata version can read this value; an empty text is the default. */
-  boolean isReadableIn(int metadataVersion, String text) {
-    return traits.isReadableIn(metadataVersion, text.isEmpty() ? defaultValue : parse(text));
+  boolean isReadableIn(int metadataVersion) {
+    return metadataVersion >= traits.sinceVersion();
   }
 
   /** The same setting under another name, for the defaults at another level. */

@@ -4,7 +4,6 @@ import static io.millrace.model.config.TopicSettings.CLEANUP_POLICY;
 import static io.millrace.model.config.TopicSettings.KEY_INDEX_ENABLE;
 import static io.millrace.model.config.TopicSettings.REMOTE_STORAGE_ENABLE;
 
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
@@ -55,16 +54,11 @@ public final class TieredTopics {
    *
    * @param settings the topic's, with the defaults
    */
-  public static Optional<String> obstacle(
-      TopicName name, SettingValues settings, int metadataVersion) {
+  public static Optional<String> obstacle(TopicName name, SettingValues settings) {
     if (StateTopics.isInternal(name, settings) || name.equals(InternalTopics.SCHEMAS)) {
       return Optional.of("it is internal; the backup has offsets and schemas without that");
     }
-    return isBackupOnly(settings) && !Feature.WHOLE_LOG_BACKUPS.isIn(metadataVersion)
-        ? Optional.of(
-            "it has %s, and some nodes run an earlier release, which cannot back such a topic up; upgrade them first, and remove metadata.version.max where it is set"
-                .formatted(backupOnlyCause(settings).orElseThrow()))
-        : Optional.empty();
+    return Optional.empty();
   }
 
   /**
@@ -73,18 +67,13 @@ public final class TieredTopics {
    * cleanup policy: on a node with another default, its history would vanish.
    */
   public static boolean ignoresDefault(
-      Setting<?> setting,
-      TopicName name,
-      SettingValues own,
-      SettingValues defaults,
-      int metadataVersion) {
+      Setting<?> setting, TopicName name, SettingValues own, SettingValues defaults) {
     if (!defaults.given().containsKey(setting.name())) {
       return false;
     }
     return setting == CLEANUP_POLICY
         ? own.get(REMOTE_STORAGE_ENABLE)
-        : setting == REMOTE_STORAGE_ENABLE
-            && obstacle(name, own.orElse(defaults), metadataVersion).isPresent();
+        : setting == REMOTE_STORAGE_ENABLE && obstacle(name, own.orElse(defaults)).isPresent();
   }
 
   /**
@@ -92,26 +81,19 @@ public final class TieredTopics {
    * tiering begins, or the topic's own policy is reset.
    */
   public static SettingValues afterChanges(
-      TopicName name,
-      SettingValues now,
-      Map<String, String> changes,
-      SettingValues defaults,
-      int metadataVersion) {
+      TopicName name, SettingValues now, Map<String, String> changes, SettingValues defaults) {
     SettingValues own = now.with(changes);
     boolean takesDefaultPolicy =
         own.get(REMOTE_STORAGE_ENABLE)
             && (!now.get(REMOTE_STORAGE_ENABLE) || changes.containsKey(CLEANUP_POLICY.name()));
-    return takesDefaultPolicy
-        ? own.orElse(defaults)
-        : inForce(name, own, defaults, metadataVersion);
+    return takesDefaultPolicy ? own.orElse(defaults) : inForce(name, own, defaults);
   }
 
   /** A topic's own settings, and the defaults that count for it. */
-  public static SettingValues inForce(
-      TopicName name, SettingValues own, SettingValues defaults, int metadataVersion) {
+  public static SettingValues inForce(TopicName name, SettingValues own, SettingValues defaults) {
     SettingValues inherited = defaults;
     for (Setting<?> setting : List.of(CLEANUP_POLICY, REMOTE_STORAGE_ENABLE)) {
-      if (ignoresDefault(setting, name, own, defaults, metadataVersion)) {
+      if (ignoresDefault(setting, name, own, defaults)) {
         inherited = inherited.with(Map.of(setting.name(), ""));
       }
     }

@@ -1,6 +1,5 @@
 package io.millrace.model.config;
 
-import io.millrace.model.Feature;
 import java.util.List;
 import java.util.Map;
 
@@ -11,10 +10,10 @@ import java.util.Map;
  */
 public final class TopicHints {
   private static final Setting<Long> FILE_DELETE_DELAY_MS =
-      hint(Setting.longInteger("file.delete.delay.ms", 60_000, 0, Long.MAX_VALUE))
+      Setting.longInteger("file.delete.delay.ms", 60_000, 0, Long.MAX_VALUE)
           .doc("If set, the maximum time that deleted records stay in the trash.");
   private static final Setting<?> PREALLOCATE =
-      hint(Setting.bool("preallocate", false))
+      Setting.bool("preallocate", false)
           .doc("Whether a new segment's file is created with its full size.");
 
   /** The hints that every release of Kafka knows. */
@@ -22,29 +21,25 @@ public final class TopicHints {
 
   static final List<Setting<?>> ALL =
       List.of(
-          hint(Setting.integer("compression.gzip.level", -1, -1, 9))
+          Setting.integer("compression.gzip.level", -1, -1, 9)
               .restricted("-1, or 1 to 9", level -> level != 0)
               .doc("Compression level of gzip on the server."),
-          hint(Setting.integer("compression.lz4.level", 9, 1, 17))
+          Setting.integer("compression.lz4.level", 9, 1, 17)
               .doc("Compression level of lz4 on the server."),
-          hint(Setting.integer("compression.zstd.level", 3, -131_072, 22))
+          Setting.integer("compression.zstd.level", 3, -131_072, 22)
               .doc("Compression level of zstd on the server."),
           FILE_DELETE_DELAY_MS,
           PREALLOCATE,
-          hint(Setting.longInteger("remote.copy.lag.ms", 0, -1, Long.MAX_VALUE))
+          Setting.longInteger("remote.copy.lag.ms", 0, -1, Long.MAX_VALUE)
               .notMirrored()
               .doc("Minimum age of a closed segment before it is copied to tiered storage."),
-          hint(Setting.longInteger("remote.copy.lag.bytes", -1, -1, Long.MAX_VALUE))
+          Setting.longInteger("remote.copy.lag.bytes", -1, -1, Long.MAX_VALUE)
               .notMirrored()
               .doc(
                   "Minimum size of the log after a closed segment before it is copied to"
                       + " tiered storage."));
 
   private TopicHints() {}
-
-  private static <T> Setting<T> hint(Setting<T> setting) {
-    return setting.since(Feature.KAFKA_TOPIC_SETTINGS).changeableSince(Feature.SETTING_HINTS);
-  }
 
   /**
    * The {@code file.delete.delay.ms} among a topic's own settings; the largest long without one.

@@ -50,7 +50,6 @@ public final class TopicSettings {
   public static final Setting<Long> QUEUE_RETENTION_MS =
       Setting.longInteger("queue.retention.ms", 0, 0, Long.MAX_VALUE)
           .in(KEEPING)
-          .since(Feature.QUEUE_RETENTION)
           .notInKafka()
           .withoutBrokerDefault()
           .doc(
@@ -68,7 +67,6 @@ public final class TopicSettings {
           .doc("Maximum size of a segment; the log rolls before it is exceeded.");
   public static final Setting<Integer> INTERNAL_SEGMENT_BYTES =
       Setting.integer("internal.segment.bytes", 0, 0, Integer.MAX_VALUE)
-          .since(Feature.KAFKA_TOPIC_SETTINGS)
           .withoutBrokerDefault()
           .doc("Overrides segment.bytes unless it is 0. Kafka has it for tests.");
   public static final Setting<Long> SEGMENT_MS =
@@ -78,7 +76,6 @@ public final class TopicSettings {
   public static final Setting<Long> SEGMENT_JITTER_MS =
       Setting.longInteger("segment.jitter.ms", 0, 0, Long.MAX_VALUE)
           .in(FILES)
-          .since(Feature.KAFKA_TOPIC_SETTINGS)
           .doc("Maximum random time by which a segment is rolled before segment.ms.");
   public static final Setting<Integer> INDEX_INTERVAL_BYTES =
       Setting.integer("index.interval.bytes", 4_096, 0, Integer.MAX_VALUE)
@@ -95,12 +92,10 @@ public final class TopicSettings {
   public static final Setting<Long> FLUSH_MS =
       Setting.longInteger("flush.ms", 1_000, 0, Long.MAX_VALUE)
           .in(SAFETY)
-          .valuesSince(Feature.KAFKA_TOPIC_SETTINGS, ms -> ms == 0)
           .doc("Maximum time between an append and its fsync with flush.mode=async.");
   public static final Setting<Long> FLUSH_MESSAGES =
       Setting.longInteger("flush.messages", Long.MAX_VALUE, 1, Long.MAX_VALUE)
           .in(SAFETY)
-          .since(Feature.KAFKA_TOPIC_SETTINGS)
           .doc(
               "Number of records after which a partition is fsynced before flush.ms; 1 means"
                   + " flush.mode=ack.");
@@ -133,7 +128,6 @@ public final class TopicSettings {
   public static final Setting<List<CleanupPolicy>> CLEANUP_POLICY =
       Setting.choices("cleanup.policy", List.of(CleanupPolicy.DELETE))
           .in(KEEPING)
-          .valuesSince(Feature.KAFKA_TOPIC_SETTINGS, List::isEmpty)
           .doc(
               "How old records are removed: delete by retention.*; compact keeps the last record of"
                   + " each key; none keeps all.");
@@ -163,8 +157,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> REMOTE_STORAGE_ENABLE =
       Setting.bool("remote.storage.enable", false)
           .in(TIERS)
-          .since(Feature.KAFKA_TOPIC_SETTINGS)
-          .changeableSince(Feature.TIERED_STORAGE)
           .notMirrored()
           .doc(
               "Enables tiered storage: records are uploaded to the object store, for long"
@@ -172,8 +164,6 @@ public final class TopicSettings {
   public static final Setting<Long> LOCAL_RETENTION_MS =
       Setting.longInteger("local.retention.ms", AS_RETENTION, AS_RETENTION, Long.MAX_VALUE)
           .in(TIERS)
-          .since(Feature.KAFKA_TOPIC_SETTINGS)
-          .changeableSince(Feature.TIERED_STORAGE)
           .notMirrored()
           .doc(
               "How long uploaded segments are also kept on local disk; -1 for no limit, -2 for"
@@ -181,8 +171,6 @@ public final class TopicSettings {
   public static final Setting<Long> LOCAL_RETENTION_BYTES =
       Setting.longInteger("local.retention.bytes", AS_RETENTION, AS_RETENTION, Long.MAX_VALUE)
           .in(TIERS)
-          .since(Feature.KAFKA_TOPIC_SETTINGS)
-          .changeableSince(Feature.TIERED_STORAGE)
           .notMirrored()
           .doc(
               "Local size of a partition above which uploaded segments are deleted from disk; -1"
@@ -190,7 +178,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> REMOTE_BACKUP_ONLY =
       Setting.bool("remote.backup.only", false)
           .in(TIERS)
-          .since(Feature.WHOLE_LOG_BACKUPS)
           .notInKafka()
           .notMirrored()
           .withoutBrokerDefault()
@@ -200,15 +187,11 @@ public final class TopicSettings {
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
       Setting.bool("remote.log.copy.disable", false)
           .in(TIERS)
-          .since(Feature.KAFKA_TOPIC_SETTINGS)
-          .changeableSince(Feature.TIERED_STORAGE)
           .notMirrored()
           .doc("Stops uploads to tiered storage; existing remote data stays readable.");
   public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
       Setting.bool("remote.log.delete.on.disable", false)
           .in(TIERS)
-          .since(Feature.KAFKA_TOPIC_SETTINGS)
-          .changeableSince(Feature.TIERED_STORAGE)
           .notMirrored()
           .doc(
               "Allows disabling remote.storage.enable, which deletes the records that exist only"
@@ -217,7 +200,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> SCHEMA_REGISTRY =
       Setting.bool("schema.registry", false)
           .in(RECORDS)
-          .since(Feature.SCHEMA_REGISTRY)
           .notInKafka()
           .notMirrored()
           .withoutBrokerDefault()
@@ -228,15 +210,12 @@ public final class TopicSettings {
   public static final Setting<Boolean> DEAD_LETTERS =
       Setting.bool("errors.deadletterqueue.group.enable", false)
           .in(RECORDS)
-          .since(Feature.KAFKA_TOPIC_SETTINGS)
-          .changeableSince(Feature.QUEUES)
           .withoutBrokerDefault()
           .doc("Whether queues may write their dead letters to the topic.");
 
   public static final Setting<Boolean> KEY_INDEX_ENABLE =
       Setting.bool("key.index.enable", false)
           .in(RECORDS)
-          .since(Feature.KEY_INDEX)
           .notInKafka()
           .notMirrored()
           .withoutBrokerDefault()
@@ -247,7 +226,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> KEY_HISTORY_ENABLE =
       Setting.bool("key.history.enable", false)
           .in(RECORDS)
-          .since(Feature.KEY_HISTORY)
           .notInKafka()
           .notMirrored()
           .withoutBrokerDefault()
@@ -256,7 +234,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> ERASURE_ENABLE =
       Setting.bool("erasure.enable", false)
           .in(KEEPING)
-          .since(Feature.ERASURE)
           .notInKafka()
           .notMirrored()
           .withoutBrokerDefault()
@@ -265,7 +242,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> ERASURE_HIDE_KEYLESS_MARKERS =
       Setting.bool("erasure.hide.keyless.markers", false)
           .in(KEEPING)
-          .since(Feature.HIDDEN_MARKERS)
           .notInKafka()
           .notMirrored()
           .withoutBrokerDefault()
@@ -275,7 +251,6 @@ public final class TopicSettings {
   public static final Setting<Long> MESSAGE_ID_WINDOW_MS =
       Setting.longInteger("message.id.window.ms", 0, 0, 7 * 24 * 3_600_000L)
           .in(RECORDS)
-          .since(Feature.MESSAGE_IDS)
           .notInKafka()
           .withoutBrokerDefault()
           .doc(
@@ -293,7 +268,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> PRESENCE_ENABLE =
       Setting.bool("presence.enable", false)
           .in(RECORDS)
-          .since(Feature.PRESENCE)
           .notInKafka()
           .notMirrored()
           .withoutBrokerDefault()
@@ -303,7 +277,6 @@ public final class TopicSettings {
   public static final Setting<String> TICKET_SUBJECT_HEADER =
       Setting.text("ticket.subject.header", "")
           .in(RECORDS)
-          .since(Feature.PERSONAL_TICKETS)
           .notInKafka()
           .withoutBrokerDefault()
           .doc(
@@ -312,7 +285,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> DELETION_PROTECTION =
       Setting.bool("deletion.protection", false)
           .in(SAFETY)
-          .since(Feature.SAFE_REMOVAL)
           .notInKafka()
           .notMirrored()
           .withoutBrokerDefault()
@@ -323,7 +295,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> KEY_SCHEMA_VALIDATION =
       Setting.bool("confluent.key.schema.validation", false)
           .in(RECORDS)
-          .since(Feature.SCHEMA_REGISTRY)
           .notInKafka()
           .withoutBrokerDefault()
           .doc(
@@ -332,14 +303,12 @@ public final class TopicSettings {
   public static final Setting<SubjectNameStrategy> KEY_SUBJECT_NAME_STRATEGY =
       Setting.choice("confluent.key.subject.name.strategy", SubjectNameStrategy.TOPIC)
           .in(RECORDS)
-          .since(Feature.SCHEMA_REGISTRY)
           .notInKafka()
           .withoutBrokerDefault()
           .doc("Naming strategy for the subject that key schemas must be registered under.");
   public static final Setting<Boolean> VALUE_SCHEMA_VALIDATION =
       Setting.bool("confluent.value.schema.validation", false)
           .in(RECORDS)
-          .since(Feature.SCHEMA_REGISTRY)
           .notInKafka()
           .withoutBrokerDefault()
           .doc(
@@ -348,7 +317,6 @@ public final class TopicSettings {
   public static final Setting<SubjectNameStrategy> VALUE_SUBJECT_NAME_STRATEGY =
       Setting.choice("confluent.value.subject.name.strategy", SubjectNameStrategy.TOPIC)
           .in(RECORDS)
-          .since(Feature.SCHEMA_REGISTRY)
           .notInKafka()
           .withoutBrokerDefault()
           .doc("Naming strategy for the subject that value schemas must be registered under.");
@@ -466,9 +434,9 @@ public final class TopicSettings {
     return !setting.is(TopicTraits.Flag.NOT_MIRRORED);
   }
 
-  /** Whether nodes of a metadata version can read a change, whose name and value must be valid. */
-  public static boolean isReadableIn(int metadataVersion, String name, String value) {
-    return DEFAULTS.named(name).orElseThrow().isReadableIn(metadataVersion, value);
+  /** Whether nodes of a metadata version can read a setting, whose name must be valid. */
+  public static boolean isReadableIn(int metadataVersion, String name) {
+    return DEFAULTS.named(name).orElseThrow().isReadableIn(metadataVersion);
   }
 
   /** Parses and checks the given values; settings that are not given have their defaults. */

@@ -2,18 +2,15 @@ package io.millrace.model.config;
 
 import io.millrace.model.Feature;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The part of a {@link Setting} that only topic settings declare.
  *
  * @param area the heading under which it is shown; empty for none
- * @param <T> the type of the setting's value
+ * @param sinceVersion the first metadata version whose nodes can read it
  */
-record TopicTraits<T>(String area, Set<Flag> flags, List<Gate<T>> gates) {
+record TopicTraits(String area, Set<Flag> flags, int sinceVersion) {
   /** A difference from an ordinary topic setting. */
   enum Flag {
     NOT_IN_KAFKA,
@@ -21,29 +18,21 @@ record TopicTraits<T>(String area, Set<Flag> flags, List<Gate<T>> gates) {
     WITHOUT_BROKER_DEFAULT
   }
 
-  /** The values that a node can read only if it has a feature. */
-  record Gate<T>(Feature feature, Predicate<T> values) {}
-
-  static <T> TopicTraits<T> none() {
-    return new TopicTraits<>("", Set.of(), List.of());
+  static TopicTraits none() {
+    return new TopicTraits("", Set.of(), 0);
   }
 
-  TopicTraits<T> in(String newArea) {
-    return new TopicTraits<>(newArea, flags, gates);
+  TopicTraits in(String newArea) {
+    return new TopicTraits(newArea, flags, sinceVersion);
   }
 
-  TopicTraits<T> with(Flag flag) {
+  TopicTraits with(Flag flag) {
     Set<Flag> more = EnumSet.of(flag);
     more.addAll(flags);
-    return new TopicTraits<>(area, more, gates);
+    return new TopicTraits(area, more, sinceVersion);
   }
 
-  TopicTraits<T> with(Gate<T> gate) {
-    return new TopicTraits<>(area, flags, Stream.concat(gates.stream(), Stream.of(gate)).toList());
-  }
-
-  boolean isReadableIn(int metadataVersion, T value) {
-    return gates.stream()
-        .allMatch(gate -> gate.feature().isIn(metadataVersion) || !gate.values().test(value));
+  TopicTraits since(Feature feature) {
+    return new TopicTraits(area, flags, feature.version());
   }
 }

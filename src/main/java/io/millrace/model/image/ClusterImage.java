@@ -147,22 +147,13 @@ public final class ClusterImage {
    * @throws StreamException UNSUPPORTED_VERSION
    */
   public void require(Feature feature, String action) {
-    Optional<StreamException> refusal = refusal(feature, action);
-    if (refusal.isPresent()) {
-      throw refusal.get();
+    if (!supports(feature)) {
+      throw new StreamException(
+          ErrorCode.UNSUPPORTED_VERSION,
+          "cannot "
+              + action
+              + " yet: some brokers of this cluster run an older release; upgrade them first, and remove metadata.version.max where it is set");
     }
-  }
-
-  /** The failure of {@link #require} as a value; empty if all brokers support the feature. */
-  public Optional<StreamException> refusal(Feature feature, String action) {
-    return supports(feature)
-        ? Optional.empty()
-        : Optional.of(
-            new StreamException(
-                ErrorCode.UNSUPPORTED_VERSION,
-                "cannot "
-                    + action
-                    + " yet: some brokers of this cluster run an older release; upgrade them first, and remove metadata.version.max where it is set"));
   }
 
   /** The reason why the cluster has no queues; empty if it offers them. */
@@ -174,7 +165,7 @@ public final class ClusterImage {
               "queues keep their state in topic '%s', but a user has created a topic of that name with an earlier release; copy what you need of it, then delete it"
                   .formatted(InternalTopics.SHARE_STATE)));
     }
-    return refusal(Feature.QUEUES, "offer queues");
+    return Optional.empty();
   }
 
   /** 22 characters of URL-safe base64; empty before the cluster is created. */

@@ -1,6 +1,5 @@
 package io.millrace.model.image;
 
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.Setting;
@@ -120,9 +119,7 @@ public final class ClusterRetention {
    * node.
    */
   public SettingValues imposedOn(NodeId self) {
-    boolean isClockInDoubt =
-        clocksAhead().contains(self)
-            || (image.supports(Feature.SAFE_OPERATIONS) && image.isFenced(self));
+    boolean isClockInDoubt = clocksAhead().contains(self) || image.isFenced(self);
     return isClockInDoubt ? NO_EXPIRY : TopicSettings.of(Map.of());
   }
 

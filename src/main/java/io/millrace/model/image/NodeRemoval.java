@@ -1,7 +1,6 @@
 package io.millrace.model.image;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
@@ -61,13 +60,6 @@ public final class NodeRemoval {
 
   /** The reason not to forget the node, if there is one. */
   public Optional<StreamException> forgetRefusal() {
-    if (!image.supports(Feature.SAFE_OPERATIONS)) {
-      return Optional.of(
-          new StreamException(
-              ErrorCode.UNSUPPORTED_VERSION,
-              "cannot forget a node while some brokers run an older release; upgrade them, and"
-                  + " drain those that are permanently lost"));
-    }
     if (image.broker(node).filter(broker -> !broker.fenced()).isPresent()) {
       return refused(
           "broker %s is running; drain it with 'millrace cluster drain %s', and stop it when it has no replicas; if it seems down, see 'millrace why'"

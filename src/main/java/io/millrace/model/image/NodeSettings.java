@@ -118,10 +118,7 @@ public final class NodeSettings {
 
   private SettingValues withDefaults(TopicName name, SettingValues own) {
     return TieredTopics.inForce(
-        name,
-        own,
-        StateTopics.holdsState(name, own) ? values().stateTopics() : topicDefaults(),
-        images.get().metadataVersion());
+        name, own, StateTopics.holdsState(name, own) ? values().stateTopics() : topicDefaults());
   }
 
   /**
@@ -173,12 +170,7 @@ public final class NodeSettings {
   /** As {@link #levels(Setting)}, for a setting of this topic. */
   public List<SettingLevel> levels(TopicImage topic, Setting<?> setting) {
     List<SettingLevel> ofBroker =
-        TieredTopics.ignoresDefault(
-                setting,
-                topic.name(),
-                topic.settings(),
-                topicDefaults(),
-                images.get().metadataVersion())
+        TieredTopics.ignoresDefault(setting, topic.name(), topic.settings(), topicDefaults())
             ? List.of(new SettingLevel(SettingSource.DEFAULT, setting.defaultText()))
             : levelsOfTopicDefault(setting, withDefaults(topic.name(), topic.settings()));
     return withOwn(SettingSource.TOPIC, topic.settings(), setting, ofBroker);

@@ -24,8 +24,8 @@ import java.util.Optional;
  * @param placedByHand whether an operator chose brokers for its partitions, so that they are not
  *     moved for balance
  * @param mirror its origin, if it is or was a copy of another cluster's topic
- * @param createdVersion the first image version that could have it; 0 for a restored topic, and
- *     before {@link Feature#NEW_TOPICS}
+ * @param createdVersion the first image version that could have it; 0 for a restored topic, and for
+ *     one from before metadata version 13
  */
 public record TopicImage(
     TopicId id,
@@ -154,10 +154,9 @@ public record TopicImage(
   /**
    * Checks that this may become the topic's replication factor.
    *
-   * @throws StreamException INVALID_REPLICATION_FACTOR or UNSUPPORTED_VERSION
+   * @throws StreamException INVALID_REPLICATION_FACTOR
    */
   public void checkReplicationFactor(int factor, ClusterImage cluster) {
-    cluster.require(Feature.SAFE_OPERATIONS, "change a replication factor");
     long brokers = cluster.brokers().stream().filter(BrokerImage::isStaying).count();
     if (factor < 1 || factor > Math.max(brokers, replicationFactor)) {
       throw new StreamException(

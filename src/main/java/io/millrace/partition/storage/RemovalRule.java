@@ -1,6 +1,5 @@
 package io.millrace.partition.storage;
 
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecoveryEpochs;
@@ -55,10 +54,7 @@ final class RemovalRule {
     if (!wasAssigned && RecoveryEpochs.separate(last, partition.leaderEpoch())) {
       return Decision.OVERRULED;
     }
-    // Controllers of earlier releases remove a replica without a new leader epoch. Having seen the
-    // removal happen is as good.
-    boolean sawRemoval = wasAssigned && !image.supports(Feature.SAFE_OPERATIONS);
-    if (!sawRemoval && partition.leaderEpoch() <= last) {
+    if (partition.leaderEpoch() <= last) {
       return Decision.STRAY;
     }
     return last >= 0 && (isInDoubt || !wasAssigned) ? Decision.UNCONFIRMED : Decision.DELETE;

@@ -1,6 +1,5 @@
 package io.millrace.tier.backup;
 
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.control.TierChange;
@@ -103,7 +102,7 @@ public final class Ownership {
   private static void onRefused(ClusterPort cluster, ClusterImage image, NotOwnerException refusal)
       throws IOException {
     boolean isBehind = refusal.isStoreNewer() || image.awaitsStoreTakeover();
-    if (isBehind && image.supports(Feature.SAFE_REMOVAL)) {
+    if (isBehind) {
       cluster.awaitStore();
     } else if (image.tierOwner().isPresent() && !image.awaitsStoreTakeover()) {
       cluster.change(new TierChange.Suspend());

@@ -1,7 +1,6 @@
 package io.millrace.tier.backup;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.image.ClusterImage;
@@ -63,7 +62,6 @@ public final class StoreClaim {
 
   private static void requireFit(
       ClusterImage image, List<Owner> owners, List<Catalog.Id> catalogs) {
-    image.require(Feature.SAFE_REMOVAL, "claim an object store");
     TierOwner own = image.tiers().owner();
     Catalog.Id known = new Catalog.Id(own.number(), own.backupIndex(), Catalog.Id.MAX_TIME_MS);
     if (own.isReadOnly()) {

@@ -4,7 +4,6 @@ import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.request.BackupReply;
 import io.millrace.bus.request.BackupRequest;
 import io.millrace.diagnosis.BackupStatus;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
@@ -57,9 +56,7 @@ public final class BackupVerticle extends VerticleBase {
             .onImage(image -> follow(node, isWanted(node.self(), settings, image)));
     ClusterImage image = node.clients().image();
     boolean hasUploaded = image.tiers().pointerCount() > 0 && !image.tiers().owner().isReadOnly();
-    return hasUploaded && image.supports(Feature.SAFE_REMOVAL)
-        ? compareWithStore(node)
-        : Future.succeededFuture();
+    return hasUploaded ? compareWithStore(node) : Future.succeededFuture();
   }
 
   /**
@@ -114,7 +111,6 @@ public final class BackupVerticle extends VerticleBase {
     ClusterImage older = untiered;
     untiered = ClusterImage.empty();
     if (!image.controller().equals(Optional.of(self))
-        || !image.supports(Feature.TIERED_STORAGE)
         || tiers.owner().isReadOnly()
         || tiers.owner().isRestoring()) {
       return false;

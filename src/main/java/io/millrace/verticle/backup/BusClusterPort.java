@@ -2,7 +2,6 @@ package io.millrace.verticle.backup;
 
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.Isolation;
 import io.millrace.model.Lists;
@@ -95,7 +94,6 @@ final class BusClusterPort implements ClusterPort {
 
   @Override
   public void awaitStore() throws IOException {
-    image().require(Feature.SAFE_REMOVAL, "wait for the object store");
     call(
         "change the metadata",
         () -> node.clients().metadata().execute(new ControllerCommand.AwaitStore()));
@@ -215,8 +213,7 @@ final class BusClusterPort implements ClusterPort {
   private Optional<Position> ofQueue(String group, ShareOffset stored) {
     ShareProgress progress = stored.progress();
     boolean needsState =
-        image().supports(Feature.REQUESTED_BACKUPS)
-            && (progress.endOffset() > progress.startOffset() || progress.deadLetters() > 0)
+        (progress.endOffset() > progress.startOffset() || progress.deadLetters() > 0)
             && image()
                 .topic(stored.partition().topicId())
                 .filter(topic -> settings.ofTopic(topic).get(TopicSettings.REMOTE_STORAGE_ENABLE))

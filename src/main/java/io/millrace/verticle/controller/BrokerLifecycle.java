@@ -1,7 +1,6 @@
 package io.millrace.verticle.controller;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StateMemory;
@@ -20,7 +19,6 @@ import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -197,8 +195,7 @@ final class BrokerLifecycle {
 
   /** Whether the cluster could know this node's listeners by their names, and does not. */
   private boolean lacksListenerNames() {
-    return appliedImage.supports(Feature.NAMED_LISTENERS)
-        && isRegisteredIn(appliedImage)
+    return isRegisteredIn(appliedImage)
         && hasNames(registration.endpoints())
         && !hasNames(appliedImage.broker(registration.nodeId()).orElseThrow().endpoints());
   }
@@ -207,7 +204,7 @@ final class BrokerLifecycle {
     return endpoints.stream().anyMatch(endpoint -> !endpoint.name().isEmpty());
   }
 
-  /** Names follow the registration, since only then does a node know the cluster's version. */
+  /** Names follow the registration, whose message has no field for them. */
   private void nameListeners() {
     if (naming || !lacksListenerNames()) {
       return;
@@ -333,36 +330,24 @@ final class BrokerLifecycle {
   }
 
   private Future<HeartbeatReply> heartbeat(long life) {
-    boolean isKnownToAll = appliedImage.supports(Feature.SAFE_OPERATIONS);
     HeartbeatRequest report =
         new HeartbeatRequest(
             registration.nodeId(),
             life,
             isReady(),
             wantsToStop,
-            isKnownToAll ? positionsToReport : plainPositions(),
-            appliedImage.supports(Feature.ACCESS_CONTROL) ? appliedImage.version() : 0,
+            positionsToReport,
+            appliedImage.version(),
             requiresLogin,
             time.wallClockMs(),
             retention,
             state.coordinatedBytes(),
             state.ownLimitBytes());
     ControllerCommand<ControllerResult.BrokerStatus> status =
-        !positionsToReport.isEmpty() && appliedImage.supports(Feature.SAFE_REMOVAL)
-            ? new ControllerCommand.BrokerPositions(report)
-            : new ControllerCommand.BrokerStatus(report);
-    return isKnownToAll
-        ? controller.execute(status, heartbeatTimeoutMs).map(ControllerResult.BrokerStatus::reply)
-        : controller
-            .execute(new ControllerCommand.BrokerHeartbeat(report), heartbeatTimeoutMs)
-            .map(ControllerResult.BrokerHeartbeat::reply);
-  }
-
-  /** The positions that the heartbeat of earlier releases can tell: those of whole logs. */
-  private Map<PartitionId, ReplicaPosition> plainPositions() {
-    Map<PartitionId, ReplicaPosition> whole = new HashMap<>(positionsToReport);
-    whole.values().removeIf(position -> !position.isWhole());
-    return whole;
+        positionsToReport.isEmpty()
+            ? new ControllerCommand.BrokerStatus(report)
+            : new ControllerCommand.BrokerPositions(report);
+    return controller.execute(status, heartbeatTimeoutMs).map(ControllerResult.BrokerStatus::reply);
   }
 
   private void onAnswered(HeartbeatReply answer, long sentAtNanos) {

@@ -5,7 +5,6 @@ import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
 import io.millrace.metadata.Decision;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ControllerCommand;
@@ -292,9 +291,6 @@ final class ControllerService {
    * through another node next. A broker that has failed delays the answer only briefly.
    */
   private Future<TopicChanged> onceKnown(TopicChanged changed) {
-    if (!driver.committed().supports(Feature.ACCESS_CONTROL)) {
-      return Future.succeededFuture(changed); // Heartbeats have no image version then.
-    }
     return StageFuture.of(
             supervisor.applied(version(), time.monotonicNanos(), NEW_PARTITIONS_WAIT_MS))
         .map(changed);

@@ -1,7 +1,6 @@
 package io.millrace.verticle.controller;
 
 import io.millrace.bus.LatestImage;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ControllerCommand;
@@ -56,11 +55,7 @@ public final class DiskReporter {
   void tick() {
     ClusterImage image = latest.get();
     BrokerImage broker = image.broker(self).orElse(null);
-    if (isSending
-        || broker == null
-        || broker.fenced()
-        || !image.supports(Feature.DISK_REPORTS)
-        || !isDue(image)) {
+    if (isSending || broker == null || broker.fenced() || !isDue(image)) {
       return;
     }
     isSending = true;

@@ -21,7 +21,6 @@ import io.millrace.diagnosis.ReplicationRules;
 import io.millrace.diagnosis.TrafficHistory;
 import io.millrace.diagnosis.TrafficHistory.Counts;
 import io.millrace.diagnosis.TransactionRules;
-import io.millrace.model.Feature;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.TopicId;
@@ -191,9 +190,8 @@ public final class NodeDiagnosis {
                     topic.value(),
                     new Counts(all.recordsIn(), all.recordsOut(), all.bytesIn(), all.bytesOut())));
     traffic.add(node.time().wallClockMs(), counts);
-    if (node.clients().image().supports(Feature.SPLITS)) {
-      splits.onBusy(traffic.busyTopics(), node.clients().image());
-    }
+
+    splits.onBusy(traffic.busyTopics(), node.clients().image());
     node.refusals().unfencedWriters().expire(node.time().monotonicNanos());
   }
 

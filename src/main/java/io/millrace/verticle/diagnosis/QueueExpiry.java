@@ -1,7 +1,6 @@
 package io.millrace.verticle.diagnosis;
 
 import io.millrace.bus.client.RecordTimes;
-import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.FirstRecord;
@@ -39,9 +38,6 @@ final class QueueExpiry {
    */
   Future<List<QueuePartition>> mark(List<QueuePartition> all, int timed, long deadlineNanos) {
     ClusterImage image = node.clients().image();
-    if (!image.supports(Feature.QUEUE_RETENTION)) {
-      return Future.succeededFuture(all);
-    }
     List<Candidate> candidates =
         IntStream.range(0, all.size())
             .boxed()

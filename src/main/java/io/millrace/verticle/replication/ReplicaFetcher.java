@@ -4,7 +4,6 @@ import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.model.ByteRateLimit;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.PeerTraffic;
@@ -140,10 +139,8 @@ public final class ReplicaFetcher {
       leader.catchingUp.addFirst(partition);
     } else if (partition.isCatchingUp()) {
       leader.catchingUp.add(partition);
-    } else if (latestImage.get().supports(Feature.IDLE_FETCHES)) {
-      leader.inSync.addOrIdle(partition, time.monotonicNanos());
     } else {
-      leader.inSync.add(partition);
+      leader.inSync.addOrIdle(partition, time.monotonicNanos());
     }
   }
 
@@ -278,8 +275,7 @@ public final class ReplicaFetcher {
     void send(ReplyRoute route) {
       long nowNanos = time.monotonicNanos();
       boolean hasReaders =
-          latestImage.get().supports(Feature.REPLICA_STREAMS)
-              && fetch.has(each -> each.hosted().partition().reader().isReadAsFollower(nowNanos));
+          fetch.has(each -> each.hosted().partition().reader().isReadAsFollower(nowNanos));
       long version = imageVersion.getAsLong();
       ReplicaClient.Content content =
           (id, replyTo) ->

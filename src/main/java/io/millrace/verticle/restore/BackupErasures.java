@@ -1,7 +1,6 @@
 package io.millrace.verticle.restore;
 
 import io.millrace.bus.report.RestoreSteps;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -68,7 +67,7 @@ final class BackupErasures {
     nodes = calls;
     String subject = new RestoreSteps.Subject(old.name(), image.version(), 0).encode();
     for (BrokerImage broker : image.brokers()) {
-      if (image.supports(Feature.ERASURE) && broker.hasRegistered()) {
+      if (broker.hasRegistered()) {
         try {
           RestoreSteps.topics(calls.ask(broker.id(), RestoreSteps.SURVEY, subject)).stream()
               .filter(topic -> topic.id().equals(old.id()))
@@ -104,9 +103,7 @@ final class BackupErasures {
         image.tierOwner().isPresent()
             || (image.tiers().owner().isRestoring() && !image.tiers().owner().isReadOnly());
     boolean hasMarkers = false;
-    for (int number = 0;
-        number < old.partitions().size() && image.supports(Feature.ERASURE);
-        number++) {
+    for (int number = 0; number < old.partitions().size(); number++) {
       PartitionId id = old.partitionId(number);
       TierPointer pointer =
           Restore.uploaded(backup, id).filter(TierPointer::hasRecords).orElse(null);

@@ -6,7 +6,6 @@ import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.RestoreClient;
 import io.millrace.bus.request.BackupReply;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.RestoreRequest;
@@ -112,7 +111,6 @@ public final class NodeRestores {
   }
 
   private <T> Future<T> start(Context context, BlockingCalls calls, Work<T> work) {
-    calls.image().require(Feature.TIERED_STORAGE, "restore from an object store");
     if (!isBusy.compareAndSet(false, true)) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,

@@ -121,8 +121,6 @@ final class Restore {
   private void split(Catalog catalog, TopicImage old, TopicSplits.Split split, TopicName name) {
     if (!split.isFinished()) {
       warn("topics whose unfinished split is not restored", name);
-    } else if (!calls.image().supports(Feature.SPLITS)) {
-      warn("split topics whose keys can be read out of order, at this metadata version", name);
     } else {
       List<TopicSplits.Boundary> boundaries =
           split.boundariesWithin(

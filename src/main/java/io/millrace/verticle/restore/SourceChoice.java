@@ -1,7 +1,6 @@
 package io.millrace.verticle.restore;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.RestoreRequest;
@@ -36,14 +35,12 @@ final class SourceChoice {
       RestoreRequest request, ClusterImage image, TrashRestore trash, FromStore store)
       throws IOException {
     boolean isAuto = request.source() == RestoreSource.AUTO;
-    if (request.source() == RestoreSource.STORE
-        || (isAuto && !image.supports(Feature.SAFE_REMOVAL))) {
-      if (image.supports(Feature.SAFE_REMOVAL) && !image.tiers().owner().isUnclaimed()) {
+    if (request.source() == RestoreSource.STORE) {
+      if (!image.tiers().owner().isUnclaimed()) {
         trash.pin();
       }
       return TopicRestoreReport.ofStore(store.run());
     }
-    image.require(Feature.SAFE_REMOVAL, "restore from the trash");
     requireAllowed(request, image);
     trash.refuseIfDone();
     boolean hasStore = isAuto && !image.tiers().owner().isUnclaimed();

@@ -2,7 +2,6 @@ package io.millrace.verticle.restore;
 
 import io.millrace.bus.report.RestoreSteps;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -156,11 +155,10 @@ final class TrashRestore {
   private List<Copy> copy(TrashPlan plan, TopicId id, Set<NodeId> copying) {
     Map<NodeId, List<CopyOrder.Part>> orders = new HashMap<>();
     LaterErasures erasures = new LaterErasures(nodes, plan.source());
-    boolean mayHaveErasures = calls.image().supports(Feature.ERASURE);
     for (PartitionChoice choice : plan.partitions()) {
       Offer best = choice.best().orElse(null);
       if (best != null) {
-        List<ByteBuffer> markers = mayHaveErasures ? erasures.behind(choice, best) : List.of();
+        List<ByteBuffer> markers = erasures.behind(choice, best);
         orders
             .computeIfAbsent(best.node(), first -> new ArrayList<>())
             .add(new CopyOrder.Part(choice.partition(), best.span(), best.lastEpoch(), markers));

@@ -1,14 +1,12 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.TierCommit;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TierPointer;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -16,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +28,6 @@ public final class BatchedTierCommits implements TierCommits, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BatchedTierCommits.class);
   private static final long INTERVAL_MS = 1_000;
 
-  private final Supplier<ClusterImage> image;
   private final Function<ControllerCommand.CommitTier, Future<ControllerResult.PartitionsDone>>
       controller;
   private final Timer timer;
@@ -49,10 +45,8 @@ public final class BatchedTierCommits implements TierCommits, AutoCloseable {
   private record Waiting(TierCommit commit, CompletableFuture<ErrorCode> answer) {}
 
   public BatchedTierCommits(
-      Supplier<ClusterImage> image,
       Function<ControllerCommand.CommitTier, Future<ControllerResult.PartitionsDone>> controller,
       Timer timer) {
-    this.image = image;
     this.controller = controller;
     this.timer = timer;
   }
@@ -103,11 +97,7 @@ public final class BatchedTierCommits implements TierCommits, AutoCloseable {
 
   private Future<List<PartitionResult>> execute(List<TierCommit> commits) {
     return Future.succeededFuture()
-        .compose(
-            start -> {
-              image.get().require(Feature.TIERED_STORAGE, "use tiered storage");
-              return controller.apply(new ControllerCommand.CommitTier(commits));
-            })
+        .compose(start -> controller.apply(new ControllerCommand.CommitTier(commits)))
         .map(ControllerResult.PartitionsDone::results)
         .onFailure(error -> LOG.debug("no answer to a commit of pointers: {}", error.toString()));
   }

@@ -1,11 +1,8 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.model.Feature;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.partition.Partition;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * A shard's part in the {@link WriteDrain}. If followers have stopped first, a leader is left with
@@ -15,12 +12,10 @@ import java.util.function.Supplier;
  */
 final class CleanStop implements ShardListener {
   private final ShardEnvironment environment;
-  private final Supplier<ClusterImage> image;
   private final Set<Partition> undrained = new LinkedHashSet<>();
 
-  CleanStop(ShardEnvironment environment, Supplier<ClusterImage> image) {
+  CleanStop(ShardEnvironment environment) {
     this.environment = environment;
-    this.image = image;
   }
 
   @Override
@@ -43,7 +38,7 @@ final class CleanStop implements ShardListener {
   public void onClosing(HostedPartition closing) {
     Partition partition = closing.partition();
     undrained.remove(partition);
-    if (partition.hasUnacknowledgedTail() && image.get().supports(Feature.REPLICA_MARKS)) {
+    if (partition.hasUnacknowledgedTail()) {
       environment.logs().noteUnacknowledgedTail(partition.id());
     }
   }

@@ -7,8 +7,6 @@ import io.millrace.log.keys.IndexKey;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.keys.StoredBatches;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
-import io.millrace.model.KeyOffsets;
 import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -78,11 +76,7 @@ final class KeysHandler {
       whenDone.accept(KeyResult.failed(ErrorCode.INVALID_REQUEST, reason));
       return;
     }
-    boolean tellsDeletions = partitions.latestImage().supports(Feature.DELETED_KEYS);
-    Consumer<KeyResult> whenFound =
-        found ->
-            whenDone.accept(
-                withMisplacedKeys(id, index, tellsDeletions ? found : withoutDeletions(found)));
+    Consumer<KeyResult> whenFound = found -> whenDone.accept(withMisplacedKeys(id, index, found));
     if (request.withRecord() && keys.size() == 1) {
       index.findCommitted(keys.get(0), request.deadlineNanos(), whenFound);
     } else {
@@ -91,12 +85,6 @@ final class KeysHandler {
     if (index.hasLookups()) {
       indexes.readForLookups(partition);
     }
-  }
-
-  private static KeyResult withoutDeletions(KeyResult found) {
-    List<Long> offsets =
-        found.offsets().stream().map(offset -> Math.max(KeyOffsets.ABSENT, offset)).toList();
-    return offsets.isEmpty() ? found : KeyResult.found(found.indexedEndOffset(), offsets);
   }
 
   private KeyResult withMisplacedKeys(PartitionId id, KeyIndex index, KeyResult found) {

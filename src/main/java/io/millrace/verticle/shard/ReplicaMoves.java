@@ -2,7 +2,6 @@ package io.millrace.verticle.shard;
 
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.scrub.Verification;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.LogSettings;
@@ -110,9 +109,7 @@ final class ReplicaMoves implements ShardListener {
   }
 
   private boolean mustVerify(Move move) {
-    return move.image.awaitsVerificationBy(environment.self())
-        && move.partition.canLead()
-        && cluster.get().supports(Feature.SAFE_REMOVAL);
+    return move.image.awaitsVerificationBy(environment.self()) && move.partition.canLead();
   }
 
   /** Begins verifications, and repeats failed reads and confirmations. */

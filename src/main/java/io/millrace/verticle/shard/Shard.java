@@ -124,7 +124,7 @@ final class Shard {
     this.descriptions = new DescriptionHandler(partitions, outbox);
     // Tiers come first: a tiered partition needs its host before another part uses it.
     parts.add(new TierScheduler(environment, tasks, partitions, upkeep, logChanges, handBack));
-    parts.add(new SyncedMarks(environment, tasks, partitions::latestImage));
+    parts.add(new SyncedMarks(environment, tasks));
     parts.add(new MessageIdScheduler(environment, tasks));
     parts.addAll(List.of(keyIndexes, upkeep, new FetcherListener(fetcher, logChanges)));
     parts.add(new MirrorFetcher(environment, tasks, flushes, logChanges, handBack));
@@ -138,7 +138,7 @@ final class Shard {
             node -> parts.add(new ErasureScheduler(environment, node, tasks, flushes, upkeep)));
     parts.add(new UnconfirmedRetention(environment, partitions));
     if (!environment.isAlone()) {
-      parts.add(new CleanStop(environment, partitions::latestImage));
+      parts.add(new CleanStop(environment));
       parts.add(new InSyncReplicaCheck(environment, partitions, logChanges, handBack));
     }
     partitions.reportTo(parts);

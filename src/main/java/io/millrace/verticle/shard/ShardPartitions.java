@@ -252,11 +252,7 @@ final class ShardPartitions {
   private void openOrFollow(TopicImage topic, Following following) {
     SettingValues settings = shardSettings.of(topic);
     TopicImage before =
-        image
-            .topic(topic.id())
-            .filter(known -> image.metadataVersion() == following.next.metadataVersion())
-            .filter(topic::isSameApartFromPartitions)
-            .orElse(null);
+        image.topic(topic.id()).filter(topic::isSameApartFromPartitions).orElse(null);
     for (PartitionImage partition : topic.partitions()) {
       PartitionId id = topic.partitionId(partition.partition());
       HostedPartition hosted = open.get(id);
@@ -277,7 +273,7 @@ final class ShardPartitions {
         afterClosing(id, following, () -> open(id, name, partition, settings, following));
       } else if (hosted != null) {
         environment.logs().onTopic(id, topic);
-        hosted.partition().mirror().follow(topic.mirror(), latestImage().metadataVersion());
+        hosted.partition().mirror().follow(topic.mirror());
         hosted.partition().fence().follow(topic.splits());
         hosted.partition().follow(partition, settings);
         parts.forEach(part -> part.onFollowed(hosted, partition));
@@ -412,9 +408,7 @@ final class ShardPartitions {
       SettingValues settings) {
     Partition opened = new Partition(id, name, partitionEnvironment, log, settings);
     ClusterImage now = latestImage();
-    opened
-        .mirror()
-        .follow(now.topic(id.topicId()).flatMap(TopicImage::mirror), now.metadataVersion());
+    opened.mirror().follow(now.topic(id.topicId()).flatMap(TopicImage::mirror));
     opened.tier().follow(latestImage());
     now.topic(id.topicId()).map(TopicImage::splits).ifPresent(opened.fence()::follow);
     opened.follow(partition, settings);

@@ -26,7 +26,6 @@ final class ShardSettings {
   private SettingValues broker;
   private SettingValues defaults = TopicSettings.of(Map.of());
   private SettingValues imposed = defaults;
-  private int metadataVersion;
 
   ShardSettings(ShardEnvironment environment, Supplier<ClusterImage> latestImage) {
     this.self = environment.self();
@@ -41,16 +40,12 @@ final class ShardSettings {
     return Optional.of(broker).filter(now -> !now.given().equals(before.given()));
   }
 
-  /**
-   * Takes the topics' defaults; returns the topics that change. These are all if the defaults do,
-   * or the metadata version, which decides what a topic inherits.
-   */
+  /** Takes the topics' defaults; returns the topics that change, which are all if they do. */
   Collection<TopicImage> followTopics(ClusterImage next, ImageChanges changes) {
-    List<Object> before = List.of(defaults, imposed, metadataVersion);
-    metadataVersion = next.metadataVersion();
+    List<Object> before = List.of(defaults, imposed);
     defaults = node.topicDefaults();
     imposed = new ClusterRetention(next).imposedOn(self);
-    return before.equals(List.of(defaults, imposed, metadataVersion))
+    return before.equals(List.of(defaults, imposed))
         ? Stream.concat(
                 changes.created().stream(),
                 changes.changed().stream().map(ImageChanges.Change::now))

@@ -1,9 +1,7 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.log.PartitionLog;
-import io.millrace.model.Feature;
 import io.millrace.model.config.FlushModes;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
@@ -12,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +38,6 @@ final class SyncedMarks implements ShardListener {
   private final ShardEnvironment environment;
   private final PartitionLogs logs;
   private final Tasks tasks;
-  private final Supplier<ClusterImage> image;
   private final Set<Partition> all = new LinkedHashSet<>();
 
   /**
@@ -55,11 +51,10 @@ final class SyncedMarks implements ShardListener {
   private boolean hasWarned;
   private Store store = Store.DONE;
 
-  SyncedMarks(ShardEnvironment environment, Tasks tasks, Supplier<ClusterImage> image) {
+  SyncedMarks(ShardEnvironment environment, Tasks tasks) {
     this.environment = environment;
     this.logs = environment.logs();
     this.tasks = tasks;
-    this.image = image;
   }
 
   @Override
@@ -82,7 +77,7 @@ final class SyncedMarks implements ShardListener {
 
   /** A single node holds no elections, and its directory stays fit for an earlier release. */
   private boolean isInCluster() {
-    return !environment.isAlone() && image.get().supports(Feature.REPLICA_MARKS);
+    return !environment.isAlone();
   }
 
   private boolean isWanted(Partition partition) {

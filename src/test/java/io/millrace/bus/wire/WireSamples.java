@@ -39,7 +39,6 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.KeyPage;
 import io.millrace.model.KeyResult;
@@ -59,7 +58,6 @@ import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.OpaqueBytes;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.model.keys.KeyHint;
 import io.millrace.model.keys.KeyRanges;
 import io.millrace.model.keys.RowBatches;
@@ -501,12 +499,11 @@ final class WireSamples {
   }
 
   private static BusMessage placedAppend() {
-    ClusterImage image = ClusterImage.empty().withMetadataVersion(Feature.SPLITS.version());
     return new ShardRequest.Append(
         1,
         LOOP,
         Acks.ALL,
-        List.of(appended().placedBy(4, image), inTransaction().placedBy(2, image)),
+        List.of(appended().placedBy(4), inTransaction().placedBy(2)),
         77,
         DEADLINE_NANOS);
   }

@@ -352,25 +352,6 @@ class ClientAccessTest {
     assertThat(clients).extracting(ClientAccess::isRevoked).containsExactly(true, true, false);
   }
 
-  @Test
-  void shouldLimitWritesAndFieldsOnlyOnceAllNodesCan() {
-    // given
-    List<Scope> scopes =
-        List.of(
-            new Scope(Set.of(), Set.of(), Set.of(), "", "n", Set.of()),
-            new Scope(Set.of(), Set.of(), Set.of(), "", "", Set.of("a")));
-    for (Scope scope : scopes) {
-      assertThatThrownBy(() -> access().requireTicketsWith(scope))
-          .hasMessageContaining("select or writeKeyPrefixes");
-    }
-
-    // when
-    metadata.withAllFeatures();
-
-    // then
-    assertThat(scopes).allSatisfy(scope -> access().requireTicketsWith(scope));
-  }
-
   private ClientAccess withTicket(ClusterKey key) {
     Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of(), "");
     return control()
@@ -396,44 +377,6 @@ class ClientAccessTest {
   }
 
   @Test
-  void shouldGiveGroupsToNoNodeThatWouldIgnoreThem() {
-    // given
-    ClientAccess access = control().of(aliceIn("ops"), "10.0.0.1", READING);
-
-    // when // then
-    assertThatThrownBy(
-            () -> access.administration().requireEffective(TestAccess.mayRead("Group:ops", "t")))
-        .hasMessageContaining("upgrade them first");
-    assertThatThrownBy(() -> access.requireTicketsWith(new Scope(Set.of(), Set.of(), Set.of(), "")))
-        .hasMessageContaining("upgrade them first");
-  }
-
-  @Test
-  void shouldGiveAConditionToNoNodeThatWouldIgnoreIt() {
-    // given
-    ClientAccess access = control().of(Identity.of(ALICE), "10.0.0.1", READING);
-    Scope scope = new Scope(Set.of("*"), Set.of(Operation.ALL), Set.of(), "key = 'a'");
-
-    // when // then
-    assertThatThrownBy(() -> access.requireTicketsWith(scope))
-        .hasMessageContaining("upgrade them first");
-  }
-
-  @Test
-  void shouldNameNoGroupsToCoordinatorsOfAnEarlierRelease() {
-    // given
-    metadata.changeAccess(rules -> rules.withAcls(List.of(TestAccess.mayRead("Group:ops", "t"))));
-
-    // when
-    ClientAccess access =
-        control("security.mode", "enforce").of(aliceIn("ops"), "10.0.0.1", READING);
-
-    // then
-    assertThat(access.allows(Operation.READ, ResourceType.TOPIC, "t")).isTrue();
-    assertThat(access.reader().orElseThrow().groups()).isEmpty();
-  }
-
-  @Test
   void shouldNotListAsMissingWhatAGroupAllows() {
     // given
     AccessControl control = control("security.mode", "report");
@@ -455,7 +398,7 @@ class ClientAccessTest {
   }
 
   @Test
-  void shouldRefuseAddressRangesWhileSomeNodeWouldIgnoreThem() {
+  void shouldAcceptAddressesAndAStoredHostName() {
     // given
     AccessAdministration administration = access("security.mode", "report").administration();
     Acl reading = TestAccess.mayRead("ann", "t");
@@ -464,11 +407,7 @@ class ClientAccessTest {
     metadata.changeAccess(rules -> rules.withAcls(List.of(denied.apply("stored.example"))));
 
     // when // then
-    for (String host : List.of("10.0.0.0/8", "::1")) {
-      assertThatThrownBy(() -> administration.requireEffective(denied.apply(host)))
-          .hasMessageContaining("upgrade them first");
-    }
-    for (String host : List.of("*", "10.0.0.1", "fe80:0:0:0:0:0:0:1%2", "stored.example")) {
+    for (String host : List.of("*", "::1", "10.0.0.1", "fe80:0:0:0:0:0:0:1%2", "stored.example")) {
       administration.requireEffective(denied.apply(host));
     }
   }

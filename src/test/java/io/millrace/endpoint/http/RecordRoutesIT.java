@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.endpoint.EndpointFixture;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
@@ -268,24 +267,6 @@ class RecordRoutesIT {
   }
 
   @Test
-  void shouldShowNoOpenTransactionToWhoWaitedWhenTransactionsWereOffered() throws Exception {
-    // given
-    server.metadata.withoutTransactions();
-    var reader =
-        java.util.concurrent.CompletableFuture.supplyAsync(
-            () -> json(server.get(RECORDS + "?offset=0&waitMs=1000")));
-    EndpointFixture.until(() -> server.partitions.waiting() == 1);
-
-    // when
-    server.metadata.withTransactions();
-    server.partitions.openTransaction();
-    server.send("POST", RECORDS, "{\"value\":\"v\",\"partition\":0}");
-
-    // then
-    assertThat(reader.get().getJsonArray("records")).isEmpty();
-  }
-
-  @Test
   void shouldReadNoMoreThanIsAskedFor() {
     // given
     server.send(
@@ -388,24 +369,5 @@ class RecordRoutesIT {
     // then
     assertThat(answer.statusCode()).isEqualTo(413);
     assertThat(errorName(answer)).isEqualTo("FRAME_TOO_LARGE");
-  }
-
-  @Test
-  void shouldRefuseTransactionsThatTheClusterDoesNotSupportYet() {
-    // given
-    server.metadata.withoutTransactions();
-
-    // when
-    HttpResponse<String> refused =
-        server.send(
-            "POST",
-            "/v1/transactions",
-            "{\"topics\":[{\"topic\":\"t\",\"records\":[{\"value\":\"v\"}]}]}");
-
-    // then
-    assertThat(refused.statusCode()).isEqualTo(400);
-    assertThat(errorName(refused)).isEqualTo("UNSUPPORTED_VERSION");
-    assertThat(read("?partition=0&offset=0")).isEmpty();
-    assertThat(read("?partition=1&offset=0")).isEmpty();
   }
 }

@@ -84,8 +84,7 @@ class TopicDescriptionsTest {
             new TopicListing(
                 (report, about) -> Future.succeededFuture(new NodeReports(Map.of(), List.of())),
                 broker),
-            new BlockingTransactionFinder(
-                partitions, null, new InMemoryMetadata(partitions).withoutTransactions(), time),
+            new BlockingTransactionFinder(partitions, null, new InMemoryMetadata(partitions), time),
             () -> 7,
             time,
             broker)
@@ -127,6 +126,6 @@ class TopicDescriptionsTest {
     long now = time.monotonicNanos();
     assertThat(asked)
         .extracting(request -> TimeUnit.NANOSECONDS.toMillis(request.deadlineNanos() - now))
-        .containsExactly(1_000L, 200L);
+        .containsExactly(1_000L, 1_000L, 200L, 200L);
   }
 }

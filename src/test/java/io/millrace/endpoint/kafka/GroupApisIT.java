@@ -84,35 +84,6 @@ class GroupApisIT {
   }
 
   @Test
-  void shouldRefuseTransactionsWithAnErrorThatClientsTakeAsFinal() throws Exception {
-    // given
-    fixture.metadata.withoutTransactions();
-    byte transaction = 1;
-    for (int version = 1; version <= 6; version++) {
-      // when
-      var request = new FindCoordinatorRequestData().setKeyType(transaction);
-      var answer =
-          (FindCoordinatorResponseData)
-              fixture.ask(
-                  ApiMessageType.FIND_COORDINATOR,
-                  version,
-                  version < 4 ? request.setKey("x") : request.setCoordinatorKeys(List.of("x")));
-
-      // then: librdkafka, which asks in version 2, goes on for ever after any other error
-      if (version < 4) {
-        assertThat(answer.errorCode())
-            .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
-        assertThat(answer.errorMessage()).contains("does not support transactions");
-      } else {
-        assertThat(answer.coordinators().get(0).errorCode())
-            .isEqualTo(Errors.INVALID_REQUEST.code());
-        assertThat(answer.coordinators().get(0).errorMessage())
-            .contains("does not support transactions");
-      }
-    }
-  }
-
-  @Test
   void shouldJoinInEveryVersion() throws Exception {
     fixture.groups.script =
         request ->

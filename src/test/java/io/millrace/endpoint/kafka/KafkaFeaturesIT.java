@@ -27,26 +27,21 @@ class KafkaFeaturesIT {
   }
 
   @Test
-  void shouldOfferTransactionsAndStreamsGroupsOnceAllBrokersSupportThem() throws Exception {
-    // given
-    fixture.metadata.withoutTransactions();
-    ApiVersionsResponseData before = told();
-
+  void shouldOfferTransactionsStreamsGroupsAndQueues() throws Exception {
     // when
-    fixture.metadata.withTransactions();
-    ApiVersionsResponseData after = told();
+    ApiVersionsResponseData told = told();
 
-    // then: running clients notice by the epoch
-    assertThat(features(before)).containsExactly("metadata.version", "group.version");
-    assertThat(before.apiKeys().find(ApiMessageType.END_TXN.apiKey())).isNull();
-    assertThat(before.apiKeys().find(ApiMessageType.STREAMS_GROUP_HEARTBEAT.apiKey())).isNull();
-    assertThat(features(after))
+    // then
+    assertThat(features(told))
         .containsExactly(
-            "metadata.version", "group.version", "transaction.version", "streams.version");
-    assertThat(after.finalizedFeatures().find("transaction.version").maxVersionLevel())
+            "metadata.version",
+            "group.version",
+            "transaction.version",
+            "streams.version",
+            "share.version");
+    assertThat(told.finalizedFeatures().find("transaction.version").maxVersionLevel())
         .isEqualTo((short) 2);
-    assertThat(after.apiKeys().find(ApiMessageType.END_TXN.apiKey())).isNotNull();
-    assertThat(after.apiKeys().find(ApiMessageType.STREAMS_GROUP_HEARTBEAT.apiKey())).isNotNull();
-    assertThat(after.finalizedFeaturesEpoch()).isGreaterThan(before.finalizedFeaturesEpoch());
+    assertThat(told.apiKeys().find(ApiMessageType.END_TXN.apiKey())).isNotNull();
+    assertThat(told.apiKeys().find(ApiMessageType.STREAMS_GROUP_HEARTBEAT.apiKey())).isNotNull();
   }
 }

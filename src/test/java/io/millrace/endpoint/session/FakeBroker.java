@@ -184,7 +184,7 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   private final List<Waiter> waiters = new ArrayList<>();
   private final List<Consumer<ClusterImage>> listeners = new ArrayList<>();
   private final List<TopicImage> topics = new ArrayList<>();
-  private int metadataVersion = Feature.TRANSACTIONS.version();
+  private int metadataVersion = Feature.OLDEST_VERSION;
   private AccessImage access = AccessImage.EMPTY;
   private ClusterImage image = image(1);
   private long nextTopicId = 1;
@@ -244,12 +244,6 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     return TestImage.of(version, CLUSTER, brokers, topics)
         .withMetadataVersion(metadataVersion)
         .withAccess(access);
-  }
-
-  /** Whether all brokers of the cluster support transactions, as at the beginning. */
-  public void offerTransactions(boolean offers) {
-    metadataVersion = Feature.TRANSACTIONS.version() - (offers ? 0 : 1);
-    publish();
   }
 
   private static TopicImage topicImage(TopicId id, TopicName name, int partitions) {

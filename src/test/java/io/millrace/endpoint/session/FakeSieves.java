@@ -11,7 +11,6 @@ import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.bus.request.SieveChange;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -50,7 +49,6 @@ public final class FakeSieves implements SieveClient {
   public FakeSieves(SessionFixture clock) {
     this.broker = clock.broker;
     this.clock = clock;
-    broker.offer(Feature.SIEVES);
     broker.sieves = this;
     restartLeader(Long.MAX_VALUE);
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.KeyResult;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
@@ -187,7 +186,6 @@ final class KeyedWritesTest {
   @Test
   void shouldCreateAKeyOutsideThePartitionOfItsHashOnlyBehindItsTombstone() {
     // given
-    fixture.broker.offer(Feature.DELETED_KEYS);
     fixture.broker.appendKeyed(topic, OTHER, "k=old");
 
     // when

@@ -6,7 +6,6 @@ import io.millrace.bus.report.ConnectionReport;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.KeyPurpose;
@@ -44,7 +43,6 @@ final class TicketSessionTest {
 
   @BeforeEach
   void upgrade() {
-    fixture.broker.offer(Feature.PERSONAL_TICKETS);
     fixture.broker.changeAccess(access -> access.withKey(KeyPurpose.TICKETS, KEY));
   }
 

@@ -14,28 +14,11 @@ class FeatureTest {
   @ParameterizedTest
   @CsvSource({
     "ELIGIBLE_LEADERS, 4",
-    "TRANSACTIONS, 5",
-    "KAFKA_TOPIC_SETTINGS, 5",
-    "ACCESS_CONTROL, 6",
-    "STREAMS_GROUPS, 6",
-    "GROUP_SETTINGS, 6",
-    "SCHEMA_REGISTRY, 6",
     "SAFE_OPERATIONS, 7",
-    "BROKER_SETTINGS, 7",
-    "LINKS, 7",
-    "QUEUES, 7",
-    "KEY_INDEX, 7",
     "TIERED_STORAGE, 7",
-    "NAMED_LISTENERS, 8",
-    "LIVE_ID_EXPIRY, 8",
-    "QUEUE_ATTEMPTS, 8",
-    "TICKET_WRITES_AND_FIELDS, 8",
-    "DELETED_KEYS, 8",
-    "LINK_SAFEGUARDS, 8",
+    "QUEUE_RETENTION, 8",
     "SAFE_REMOVAL, 8",
-    "REQUESTED_BACKUPS, 9",
-    "REPLICA_MARKS, 9",
-    "WHOLE_LOG_BACKUPS, 10"
+    "REQUESTED_BACKUPS, 9"
   })
   void shouldBeginWithTheVersionThatOtherReleasesExpect(Feature feature, int version) {
     // given

@@ -201,15 +201,13 @@ final class RemovalTest {
     assertThat(node.valuesBelow(ROOT)).hasSize(35);
   }
 
-  @ParameterizedTest
-  @CsvSource({"6, 0", "7, 35"})
-  void shouldTrustARemovalThatItSawOnlyWhileControllersMayKeepTheEpoch(
-      int metadataVersion, int recordsLeft) throws IOException {
+  @Test
+  void shouldNotTrustARemovalWithoutANewLeaderEpoch() throws IOException {
     // when
-    node.remove(movedAway(EPOCH).withMetadataVersion(metadataVersion));
+    node.remove(movedAway(EPOCH));
 
     // then
-    assertThat(node.valuesBelow(ROOT)).hasSize(recordsLeft);
+    assertThat(node.valuesBelow(ROOT)).hasSize(35);
   }
 
   @Test

@@ -69,8 +69,7 @@ class BrokerLifecycleTest {
     registered(1);
     Future<Void> stopped = life.beginControlledShutdown();
     answer(
-        new ControllerResult.BrokerHeartbeat(
-            new HeartbeatReply(3_000, false, 5, false, List.of())));
+        new ControllerResult.BrokerStatus(new HeartbeatReply(3_000, false, 5, false, List.of())));
     nowMs += 2_900;
     life.onHeartbeatDue();
     assertThat(stopped.isComplete()).isFalse();
@@ -84,7 +83,7 @@ class BrokerLifecycleTest {
   }
 
   @Test
-  void shouldNameItsListenersOnceAllBrokersCanReadThemAndLeadOnlyThen() {
+  void shouldNameItsListenersAndLeadOnlyThen() {
     // given
     List<BrokerEndpoint> named =
         List.of(
@@ -93,21 +92,18 @@ class BrokerLifecycleTest {
     BrokerLifecycle broker = lifecycle(named);
     broker.onHeartbeatDue();
     answer(new ControllerResult.Registered(1, 3));
-    broker.onImageApplied(image(5, 1).withMetadataVersion(7));
-    broker.onHeartbeatDue();
 
     // when
-    broker.onImageApplied(image(6, 1).withMetadataVersion(8));
-    answers.get(2).fail(new StreamException(ErrorCode.THROTTLED));
+    broker.onImageApplied(image(5, 1));
+    answers.get(1).fail(new StreamException(ErrorCode.THROTTLED));
     broker.onHeartbeatDue();
 
     // then
     assertThat(registration(0).endpoints())
         .containsExactly(BrokerEndpoint.labelled("KAFKA", "a", 1));
-    assertThat(((ControllerCommand.BrokerStatus) asked.get(1)).request().isReady()).isTrue();
-    assertThat(asked.subList(2, 4))
+    assertThat(asked.subList(1, 3))
         .containsOnly(new ControllerCommand.NameListeners(NODE, 1, named));
-    assertThat(((ControllerCommand.BrokerStatus) asked.get(4)).request().isReady()).isFalse();
+    assertThat(((ControllerCommand.BrokerStatus) asked.get(3)).request().isReady()).isFalse();
   }
 
   @Test
@@ -125,7 +121,7 @@ class BrokerLifecycleTest {
     assertThat(applied.succeeded()).isTrue();
     assertThat(active.isComplete()).isFalse();
     assertThat(asked.subList(1, 3))
-        .extracting(ask -> ((ControllerCommand.BrokerHeartbeat) ask).request().isReady())
+        .extracting(ask -> ((ControllerCommand.BrokerStatus) ask).request().isReady())
         .containsExactly(false, true);
   }
 
@@ -229,7 +225,7 @@ class BrokerLifecycleTest {
 
     // then
     assertThat(asked.subList(1, 3))
-        .extracting(ask -> ((ControllerCommand.BrokerHeartbeat) ask).request().isReady())
+        .extracting(ask -> ((ControllerCommand.BrokerStatus) ask).request().isReady())
         .containsExactly(false, true);
   }
 
@@ -306,18 +302,16 @@ class BrokerLifecycleTest {
     // when
     Future<Void> stopped = life.beginControlledShutdown();
     boolean early = stopped.isComplete();
-    answer(
-        new ControllerResult.BrokerHeartbeat(new HeartbeatReply(3_000, true, 5, true, List.of())));
+    answer(new ControllerResult.BrokerStatus(new HeartbeatReply(3_000, true, 5, true, List.of())));
 
     // then
     assertThat(early).isFalse();
     assertThat(stopped.succeeded()).isTrue();
-    assertThat(((ControllerCommand.BrokerHeartbeat) asked.get(1)).request().wantsToStop()).isTrue();
+    assertThat(((ControllerCommand.BrokerStatus) asked.get(1)).request().wantsToStop()).isTrue();
   }
 
-  @ParameterizedTest
-  @CsvSource({"6, 1", "7, 2"})
-  void shouldReportAtOnceWhenItIsReadyWhatItsControllerCanRead(int metadataVersion, int told) {
+  @Test
+  void shouldReportItsPositionsAtOnceWhenItIsReady() {
     // given
     registered(1);
     List<PartitionImage> leaderless =
@@ -336,15 +330,12 @@ class BrokerLifecycleTest {
         ReplicaPosition.offline(1, Optional.of(new RecordLoss(0, 10, 10, 10, true))));
 
     // when
-    life.onImageApplied(image(5, 1).withTopic(topic).withMetadataVersion(metadataVersion));
+    life.onImageApplied(image(5, 1).withTopic(topic));
 
     // then
-    HeartbeatRequest sent =
-        metadataVersion == 7
-            ? ((ControllerCommand.BrokerStatus) asked.get(1)).request()
-            : ((ControllerCommand.BrokerHeartbeat) asked.get(1)).request();
+    HeartbeatRequest sent = ((ControllerCommand.BrokerPositions) asked.get(1)).request();
     assertThat(sent.isReady()).isTrue();
-    assertThat(sent.positions()).hasSize(told).containsKey(topic.partitionId(0));
+    assertThat(sent.positions()).hasSize(2).containsKey(topic.partitionId(0));
   }
 
   private BrokerRegistration registration(int index) {
@@ -361,7 +352,7 @@ class BrokerLifecycleTest {
   }
 
   private static ControllerResult heard(boolean isFenced, long leaseVersion) {
-    return new ControllerResult.BrokerHeartbeat(
+    return new ControllerResult.BrokerStatus(
         new HeartbeatReply(3_000, isFenced, leaseVersion, false, List.of()));
   }
 

@@ -37,8 +37,8 @@ class ClusterMutationSimulationTest {
       new Mutant(
           "the controller makes no keys",
           "metadata/AccessRules",
-          "        if (cluster.access().keys(purpose).isEmpty()) {",
-          "        if (false) {");
+          "if (cluster.access().keys(purpose).isEmpty()) {",
+          "if (false) {");
 
   /** A leader that relies on the controller to count on nobody who lacks what is committed. */
   private static final Mutant TRUSTING =

@@ -3,14 +3,12 @@ package io.millrace.verticle.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.TierCommit;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TierPointer;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -29,11 +27,9 @@ class BatchedTierCommitsTest {
   private final Queue<Promise<ControllerResult.PartitionsDone>> replies = new ArrayDeque<>();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final List<Long> delays = new ArrayList<>();
-  private ClusterImage image = ClusterImage.empty().withMetadataVersion(Feature.latestVersion());
 
   private final BatchedTierCommits commits =
       new BatchedTierCommits(
-          () -> image,
           command -> {
             commands.add(command.commits());
             Promise<ControllerResult.PartitionsDone> reply = Promise.promise();
@@ -84,20 +80,6 @@ class BatchedTierCommitsTest {
     assertThat(all.get(0)).isCompletedWithValue(ErrorCode.REQUEST_TIMED_OUT);
     assertThat(commands).extracting(List::size).containsExactly(TierPointer.MAX_PER_COMMAND, 1);
     assertThat(delays).containsExactly(0L, 0L);
-  }
-
-  @Test
-  void shouldSendNothingToAControllerOfAnEarlierRelease() {
-    // given
-    image = image.withMetadataVersion(6);
-    CompletableFuture<ErrorCode> refused = commit(0);
-
-    // when
-    tasks.remove().run();
-
-    // then
-    assertThat(refused).isCompletedWithValue(ErrorCode.UNSUPPORTED_VERSION);
-    assertThat(commands).isEmpty();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.testing.Seeds;
 import java.util.Map;
 import java.util.Random;
@@ -49,7 +50,12 @@ final class DurableFetchTest {
     long[] reported = new long[PARTITIONS];
     shards.fetches.stream()
         .flatMap(fetch -> fetch.entries().stream())
-        .forEach(entry -> reported[entry.partition().partition()] = entry.durableOffset());
+        .forEach(entry -> reported[entry.partition().partition()] = durableOffset(entry));
     return reported;
+  }
+
+  /** A replica that is marked as synced sends the complement. */
+  private static long durableOffset(ReplicaFetchRequest.Entry entry) {
+    return Math.max(entry.durableOffset(), ~entry.durableOffset());
   }
 }

@@ -182,18 +182,6 @@ class IdleFetchTest {
   }
 
   @Test
-  void shouldSendNoIdleFetchWhileANodeRunsAnEarlierRelease() {
-    try (ShardPair shards = new ShardPair(3, Map.of())) {
-      // when
-      shards.pass(IDLE_MS);
-
-      // then
-      assertThat(shards.fetches).noneMatch(ReplicaFetchRequest::isIdle);
-      assertThat(shards.replies).noneMatch(ReplicaFetchReply::isOfIdleFetch);
-    }
-  }
-
-  @Test
   void shouldIgnoreAPartForAnEarlierProcess() {
     // given
     ReplicaFetchProgress progress =

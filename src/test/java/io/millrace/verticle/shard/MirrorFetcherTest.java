@@ -11,7 +11,6 @@ import io.millrace.log.ManualTime;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.EpochEnd;
-import io.millrace.model.Feature;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -120,8 +119,7 @@ class MirrorFetcherTest {
                     Set.of(),
                     0,
                     List.of(),
-                    Optional.empty())),
-            Feature.latestVersion());
+                    Optional.empty())));
     partition.follow(led(number), settings);
     return new HostedPartition(partition, new TopicMeters(Metrics.NONE).acquire(name), tasks);
   }

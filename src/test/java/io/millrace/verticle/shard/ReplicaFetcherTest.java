@@ -16,6 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The fetches of a follower and the replies of its leader. */
 class ReplicaFetcherTest {
   private static final long WAIT_MS = 500;
+
+  /** A given number of fetchers, which leaves no room for idle fetches. */
+  private static final Map<String, String> NO_IDLE_FETCHES = Map.of("num.replica.fetchers", "4");
+
   private static final Map<String, String> ONE_FETCH = Map.of("num.replica.fetchers", "1");
 
   /**
@@ -142,7 +146,7 @@ class ReplicaFetcherTest {
 
   @Test
   void shouldWaitForAllQuietPartitionsInOneFetch() {
-    try (ShardPair shards = new ShardPair(6, Map.of())) {
+    try (ShardPair shards = new ShardPair(6, NO_IDLE_FETCHES)) {
       // given
       assertThat(shards.inFlight()).hasSize(4);
 
@@ -156,7 +160,7 @@ class ReplicaFetcherTest {
 
   @Test
   void shouldKeepQuietPartitionsOutOfTheFetchesOfBusyOnes() {
-    try (ShardPair shards = new ShardPair(6, Map.of())) {
+    try (ShardPair shards = new ShardPair(6, NO_IDLE_FETCHES)) {
       // given
       shards.pass(WAIT_MS);
 
@@ -196,7 +200,7 @@ class ReplicaFetcherTest {
 
   @Test
   void shouldTakeAPartitionBackAmongTheQuietOnes() {
-    try (ShardPair shards = new ShardPair(3, Map.of())) {
+    try (ShardPair shards = new ShardPair(3, NO_IDLE_FETCHES)) {
       // given
       shards.pass(WAIT_MS);
       shards.produce(1, 1);
@@ -213,7 +217,7 @@ class ReplicaFetcherTest {
 
   @Test
   void shouldNotWaitLongForAQuietFetchWhoseReplyIsLost() {
-    try (ShardPair shards = new ShardPair(2, Map.of())) {
+    try (ShardPair shards = new ShardPair(2, NO_IDLE_FETCHES)) {
       // given
       shards.deliverAll();
       for (long ms = 0; ms < WAIT_MS; ms += ShardPair.TICK_MS) {

@@ -18,7 +18,6 @@ import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
-import io.millrace.model.Feature;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -133,21 +132,21 @@ final class ShardPair implements AutoCloseable {
   static ShardPair withIdleFetches(
       int partitions, int leaderShards, Map<String, String> brokerSettings) {
     ClusterImage image = image(partitions, true, List.of(), List.of(), Map.of());
-    return new ShardPair(
-        brokerSettings,
-        image.withMetadataVersion(Feature.IDLE_FETCHES.version()),
-        BatchCheck.NONE,
-        leaderShards);
+    return new ShardPair(brokerSettings, image, BatchCheck.NONE, leaderShards, true);
   }
 
   private ShardPair(Map<String, String> brokerSettings, ClusterImage image, BatchCheck check) {
-    this(brokerSettings, image, check, 1);
+    this(brokerSettings, image, check, 1, false);
   }
 
   private ShardPair(
-      Map<String, String> brokerSettings, ClusterImage image, BatchCheck check, int leaderShards) {
+      Map<String, String> brokerSettings,
+      ClusterImage image,
+      BatchCheck check,
+      int leaderShards,
+      boolean hasDeadlines) {
     SettingValues settings = BrokerSettings.of(brokerSettings);
-    hasDeadlines = image.supports(Feature.IDLE_FETCHES);
+    this.hasDeadlines = hasDeadlines;
     int shards = Math.max(1, settings.get(ServerSettings.LOG_SHARDS));
     int first = new PartitionId(TOPIC, 0).shard(shards);
     for (int i = 0; i < leaderShards; i++) {
@@ -361,9 +360,7 @@ final class ShardPair implements AutoCloseable {
 
   /** Tells the follower of one partition that it is out of sync. */
   void tellFollowerItIsOut() {
-    ClusterImage next =
-        image(1, false, List.of(), List.of(FOLLOWER), Map.of())
-            .withMetadataVersion(Feature.IDLE_FETCHES.version());
+    ClusterImage next = image(1, false, List.of(), List.of(FOLLOWER), Map.of());
     follower.run(() -> follower.onImage(new ImageUpdate(0, Addresses.loop(0), next)));
   }
 

@@ -8,7 +8,6 @@ import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
@@ -42,11 +41,6 @@ final class AlterClientQuotasHandler extends ApiHandler<AlterClientQuotasRequest
         0,
         1,
         Needs.to(ALTER_CONFIGS, CLUSTER));
-  }
-
-  @Override
-  protected boolean isSupported() {
-    return loop.image().supports(Feature.ACCESS_CONTROL);
   }
 
   @Override

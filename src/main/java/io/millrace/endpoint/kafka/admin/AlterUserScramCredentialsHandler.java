@@ -10,7 +10,6 @@ import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessImage;
@@ -49,11 +48,6 @@ final class AlterUserScramCredentialsHandler
         0,
         0,
         Needs.to(ALTER, CLUSTER));
-  }
-
-  @Override
-  protected boolean isSupported() {
-    return loop.image().supports(Feature.ACCESS_CONTROL);
   }
 
   @Override

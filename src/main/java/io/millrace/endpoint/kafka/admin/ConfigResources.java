@@ -15,7 +15,6 @@ import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
@@ -157,14 +156,7 @@ final class ConfigResources {
       return Future.succeededFuture();
     }
     LoggerSettings.checkKnown(changes, loop.loggers().keySet());
-    try {
-      return access.controller().alterBrokerSettings(node, changes, validateOnly);
-    } catch (StreamException e) {
-      // Kafka's tools take that code to mean that the request is unknown, and hide the reason.
-      throw e.code() == ErrorCode.UNSUPPORTED_VERSION
-          ? new StreamException(ErrorCode.INVALID_CONFIG, String.valueOf(e.getMessage()), e)
-          : e;
-    }
+    return access.controller().alterBrokerSettings(node, changes, validateOnly);
   }
 
   private Future<?> alterGroup(
@@ -180,10 +172,6 @@ final class ConfigResources {
     if (changes.isEmpty() || validateOnly) {
       return Future.succeededFuture();
     }
-    // Before it is sent: a controller of an earlier release cannot read the question either.
-    OwnGroupSettings.checkReadable(
-        changes.keySet(),
-        loop.image().brokers().stream().mapToInt(BrokerImage::supportedVersion).min().orElse(0));
     return access.controller().execute(new ControllerCommand.AlterGroup(group.groupId(), changes));
   }
 

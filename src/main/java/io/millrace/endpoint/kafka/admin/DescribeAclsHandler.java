@@ -7,7 +7,6 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
-import io.millrace.model.Feature;
 import io.millrace.model.access.AccessImage;
 import io.millrace.protocol.kafka.AclBindings;
 import java.util.List;
@@ -16,7 +15,6 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 
 /** Returns the ACLs that match a filter. */
@@ -34,14 +32,6 @@ final class DescribeAclsHandler extends ApiHandler<DescribeAclsRequestData> {
   @Override
   protected void handle(DescribeAclsRequestData request, KafkaCall call) {
     AccessImage access = call.access().administration().users(DESCRIBE);
-    if (!loop.image().supports(Feature.ACCESS_CONTROL)) {
-      // Tools that copy ACLs to another cluster skip them after this error.
-      call.answer(
-          new DescribeAclsResponseData()
-              .setErrorCode(Errors.SECURITY_DISABLED.code())
-              .setErrorMessage("some brokers of this cluster do not support ACLs yet"));
-      return;
-    }
     AclBindingFilter filter =
         AclBindings.filter(
             request.resourceTypeFilter(),

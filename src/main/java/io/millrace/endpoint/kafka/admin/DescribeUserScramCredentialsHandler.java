@@ -7,7 +7,6 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
-import io.millrace.model.Feature;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.User;
 import java.util.LinkedHashMap;
@@ -33,11 +32,6 @@ final class DescribeUserScramCredentialsHandler
         0,
         0,
         Needs.to(DESCRIBE, CLUSTER));
-  }
-
-  @Override
-  protected boolean isSupported() {
-    return loop.image().supports(Feature.ACCESS_CONTROL);
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.millrace.endpoint.kafka.CoordinatorCalls;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.TopicName;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
@@ -54,11 +53,6 @@ final class StreamsGroupDescribeHandler extends ApiHandler<StreamsGroupDescribeR
         0,
         1,
         Needs.to(DESCRIBE, GROUP).and(DESCRIBE, TOPIC));
-  }
-
-  @Override
-  protected boolean isSupported() {
-    return loop.image().supports(Feature.STREAMS_GROUPS);
   }
 
   @Override

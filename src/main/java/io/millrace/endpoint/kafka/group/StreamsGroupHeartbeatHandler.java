@@ -16,7 +16,6 @@ import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.TopicCreation;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.control.ControllerCommand.CreateTopic;
 import io.millrace.model.group.GroupReply.EndpointPartitions;
@@ -66,11 +65,6 @@ final class StreamsGroupHeartbeatHandler extends ApiHandler<StreamsGroupHeartbea
         1,
         Needs.to(READ, GROUP).and(DESCRIBE, TOPIC).and(CREATE, TOPIC).or(CREATE, CLUSTER));
     this.creation = new TopicCreation(loop);
-  }
-
-  @Override
-  protected boolean isSupported() {
-    return loop.image().supports(Feature.STREAMS_GROUPS);
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
-import io.millrace.model.Feature;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -60,15 +59,12 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData> {
         .setFinalizedFeaturesEpoch(loop.image().metadataVersion());
     addFeature(response, call.version(), METADATA_FEATURE, KAFKA_METADATA_LEVEL);
     addFeature(response, call.version(), GROUP_FEATURE, 1);
-    if (loop.image().supports(Feature.TRANSACTIONS)) {
-      addFeature(response, call.version(), TRANSACTION_FEATURE, 2);
-    }
-    if (loop.image().supports(Feature.STREAMS_GROUPS)) {
-      addFeature(response, call.version(), STREAMS_FEATURE, 1);
-    }
-    if (loop.image().supports(Feature.QUEUES)) {
-      addFeature(response, call.version(), SHARE_FEATURE, 1);
-    }
+
+    addFeature(response, call.version(), TRANSACTION_FEATURE, 2);
+
+    addFeature(response, call.version(), STREAMS_FEATURE, 1);
+
+    addFeature(response, call.version(), SHARE_FEATURE, 1);
     call.answer(response);
   }
 

@@ -15,7 +15,6 @@ import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.Acks;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.PublicReason;
 import io.millrace.model.TopicName;
@@ -154,8 +153,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
 
   private UnacknowledgedBatches.@Nullable Batch note(
       KafkaCall call, TopicProduceData topic, int partition, RecordRange range) {
-    if (!loop.image().supports(Feature.ANY_FIRST_SEQUENCE)
-        || range.sizeBytes() < BatchHeader.SIZE_BYTES
+    if (range.sizeBytes() < BatchHeader.SIZE_BYTES
         || topic.name().length() > TopicName.MAX_LENGTH) {
       return null;
     }
@@ -215,8 +213,6 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
       return Errors.NONE;
     } else if (!call.access().allows(WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
       return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-    } else if (!loop.image().supports(Feature.TRANSACTIONS)) {
-      return Errors.INVALID_REQUEST;
     }
     // A batch that is lost after the commit would tear the transaction.
     return request.acks() == ALL ? Errors.NONE : Errors.INVALID_REQUIRED_ACKS;

@@ -5,7 +5,6 @@ import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.CoordinatorCalls;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
@@ -16,7 +15,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The handler of an API of share groups, which is offered once all nodes know them. */
+/** The handler of an API of share groups. */
 abstract class ShareApiHandler<T extends ApiMessage> extends ApiHandler<T> {
   ShareApiHandler(
       KafkaLoop loop,
@@ -26,11 +25,6 @@ abstract class ShareApiHandler<T extends ApiMessage> extends ApiHandler<T> {
       int maxVersion,
       Needs needs) {
     super(loop, api, empty, minVersion, maxVersion, needs);
-  }
-
-  @Override
-  protected final boolean isSupported() {
-    return loop.image().supports(Feature.QUEUES);
   }
 
   /** Changes the offsets of a group; an error becomes the API's error response. */

@@ -8,7 +8,6 @@ import io.millrace.endpoint.kafka.Brokers;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.access.ResourceType;
 import io.vertx.core.Future;
@@ -49,14 +48,6 @@ final class FindCoordinatorHandler extends ApiHandler<FindCoordinatorRequestData
   }
 
   private Future<Coordinator> find(byte type, String key, KafkaCall call) {
-    if (type == TRANSACTION && !loop.image().supports(Feature.TRANSACTIONS)) {
-      return Future.succeededFuture(
-          failed(
-              key,
-              noTransactions(call.version()),
-              "this broker does not support transactions; remove transactional.id from the"
-                  + " producer's settings"));
-    }
     if (type != GROUP && type != TRANSACTION) {
       return Future.succeededFuture(
           failed(key, Errors.INVALID_REQUEST, "this broker has no coordinators of type " + type));
@@ -69,17 +60,6 @@ final class FindCoordinatorHandler extends ApiHandler<FindCoordinatorRequestData
             failure ->
                 failed(
                     key, KafkaErrors.ofCoordinator(failure), String.valueOf(failure.getMessage())));
-  }
-
-  /**
-   * An error that clients treat as permanent. librdkafka, which uses older versions, does so only
-   * when it is not authorized for the id, and retries after any other error; the Java client shows
-   * the message only with an error that it does not expect.
-   */
-  private static Errors noTransactions(short version) {
-    return version < MANY_KEYS_VERSION
-        ? Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
-        : Errors.INVALID_REQUEST;
   }
 
   private Coordinator found(String key, NodeId node, KafkaCall call) {

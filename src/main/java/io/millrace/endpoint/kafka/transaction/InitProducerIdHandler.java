@@ -12,7 +12,6 @@ import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionReply;
 import io.millrace.model.transaction.TransactionRequest;
@@ -71,11 +70,6 @@ final class InitProducerIdHandler extends ApiHandler<InitProducerIdRequestData> 
   private void beginSession(
       InitProducerIdRequestData request, String transactionalId, KafkaCall call) {
     call.access().require(WRITE, TRANSACTIONAL_ID, transactionalId);
-    if (!loop.image().supports(Feature.TRANSACTIONS)) {
-      throw new InvalidRequestException(
-          "this broker does not support transactions; remove transactional.id from the producer's"
-              + " settings");
-    }
     ProducerIdAndEpoch current =
         new ProducerIdAndEpoch(request.producerId(), request.producerEpoch());
     if (transactionalId.isEmpty() || (current.id() < 0) != (current.epoch() < 0)) {

@@ -7,7 +7,6 @@ import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionReply;
 import io.millrace.model.transaction.TransactionRequest;
@@ -30,11 +29,6 @@ abstract class TransactionHandler<T extends ApiMessage> extends ApiHandler<T> {
       int maxVersion,
       Needs needs) {
     super(loop, api, empty, minVersion, maxVersion, needs);
-  }
-
-  @Override
-  protected final boolean isSupported() {
-    return loop.image().supports(Feature.TRANSACTIONS);
   }
 
   /**

@@ -59,9 +59,8 @@ public final class LogFetch {
       int maxBytes,
       boolean fromFollower,
       Consumer<ReadResult> onResult) {
-    Isolation readAs = loop.readIsolation(isolation);
     FetchRequest.Entry entry =
-        new FetchRequest.Entry(partition, offset, leaderEpoch, maxBytes, fromFollower, readAs);
+        new FetchRequest.Entry(partition, offset, leaderEpoch, maxBytes, fromFollower, isolation);
     FetchRequest request =
         new FetchRequest(
             List.of(entry), minBytes, maxBytes, loop.image().version(), loop.inMs(WAIT_MS));
@@ -71,7 +70,7 @@ public final class LogFetch {
             .fetch(
                 request,
                 reply -> {
-                  ReadResult result = usable(reply, readAs);
+                  ReadResult result = usable(reply);
                   if (fromFollower && ReplicaReads.isRejected(loop, entry, result)) {
                     result.releaseRecords();
                     begin(offset, leaderEpoch, minBytes, maxBytes, false, onResult);
@@ -85,13 +84,11 @@ public final class LogFetch {
     }
   }
 
-  private ReadResult usable(FetchReply reply, Isolation readAs) {
+  private ReadResult usable(FetchReply reply) {
     isWaiting = false;
     fetch = null;
     ReadResult result = reply.results().get(0);
-    // If transactions have been offered since it began to wait, the records may be of one.
-    boolean isUsable = result.error() == ErrorCode.NONE && readAs == loop.readIsolation(isolation);
-    return isUsable ? result : result.releaseRecords();
+    return result.error() == ErrorCode.NONE ? result : result.releaseRecords();
   }
 
   public void cancel() {

@@ -3,7 +3,6 @@ package io.millrace.endpoint.session.feed;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.image.ClusterImage;
@@ -28,7 +27,6 @@ public final class ReplicaReads {
     ClusterImage image = loop.image();
     NodeId self = new NodeId(loop.services().nodeId().getAsInt());
     return image.partition(partition).filter(known -> known.isInSyncFollower(self)).isPresent()
-        && image.supports(Feature.REPLICA_STREAMS)
         && loop.services().lease().isValid()
         && !image.mayGetErasures(partition.topicId());
   }

@@ -7,7 +7,6 @@ import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.SieveChange;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.filter.KeySieve;
-import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.keys.KeyRanges;
 import java.util.HashMap;
@@ -101,7 +100,6 @@ final class WantedKeys {
     return streamsOfAllKeys == 0
         && sieveBytes <= MAX_SIEVE_BYTES
         && keyBytes <= MAX_KEY_BYTES
-        && loop.image().supports(Feature.SIEVES)
         && loop.partitions().sieves().isPresent();
   }
 

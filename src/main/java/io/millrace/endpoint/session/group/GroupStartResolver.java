@@ -95,11 +95,10 @@ final class GroupStartResolver {
 
   /** Tells the coordinator of the subscription. If that fails, {@link #find} tells it. */
   void storeSubscription() {
-    if (loop.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
-      stored =
-          FirstAttempt.store(loop, requests, stream.session().isolation(), subscription)
-              .otherwiseEmpty();
-    }
+
+    stored =
+        FirstAttempt.store(loop, requests, stream.session().isolation(), subscription)
+            .otherwiseEmpty();
   }
 
   /**
@@ -139,10 +138,8 @@ final class GroupStartResolver {
             .filter(i -> offsets.get(i).offset() <= 0)
             .mapToObj(cursors::get)
             .toList();
-    if (open.isEmpty() || !loop.image().supports(Feature.ADDED_PARTITIONS)) {
+    if (open.isEmpty()) {
       return Future.succeededFuture(Map.of());
-    } else if (!loop.image().supports(Feature.FIRST_SUBSCRIPTIONS)) {
-      return findAdded(open);
     }
     List<PartitionId> ids = open.stream().map(cursor -> cursor.partition()).toList();
     return stored
@@ -152,19 +149,6 @@ final class GroupStartResolver {
                 IntStream.range(0, ids.size())
                     .boxed()
                     .collect(Collectors.toMap(ids::get, reply.partitions()::get)));
-  }
-
-  /** An older coordinator only tells which partitions are not old. */
-  private Future<Map<PartitionId, PartitionOrigin>> findAdded(List<StreamCursor> open) {
-    List<TopicPartition> names = open.stream().map(StreamCursor::name).toList();
-    PartitionOrigin awaited = new PartitionOrigin(Origin.AWAITED_TOPIC);
-    return ask(new GroupRequest.FindAddedPartitions(group, names))
-        .map(added -> Set.copyOf(added.partitions()))
-        .map(
-            added ->
-                open.stream()
-                    .filter(cursor -> added.contains(cursor.name()))
-                    .collect(Collectors.toMap(cursor -> cursor.partition(), cursor -> awaited)));
   }
 
   private Future<Found> resolve(

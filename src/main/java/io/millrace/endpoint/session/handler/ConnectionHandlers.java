@@ -5,7 +5,6 @@ import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Hello;
@@ -13,13 +12,71 @@ import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Welcome;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The handlers of messages about the connection itself. */
 final class ConnectionHandlers {
   private static final int OLDEST = 1;
   private static final int NEWEST = 1;
+
+  private static final List<String> FEATURES =
+      List.of(
+          Features.HEARTBEAT,
+          Features.UNCOMMITTED,
+          Features.DECODE_SCHEMA,
+          Features.EMPTY_RECORDS,
+          Features.TOPIC_LOADS,
+          Features.TRANSACTIONS,
+          Features.ACCESS,
+          Features.MISSING_ACLS,
+          Features.ISSUE_TICKETS,
+          Features.PROBLEMS,
+          Features.SAFE_OPERATIONS,
+          Features.SETTINGS,
+          Features.GROUP_PRINCIPALS,
+          Features.LINKS,
+          Features.LINK_COMPARISONS,
+          Features.TRASH,
+          Features.ERASURE,
+          Features.PRESENCE,
+          Features.QUEUE_ADMIN,
+          Features.DEAD_LETTERS,
+          Features.LOST_STREAMS,
+          Features.FILTERS,
+          Features.KEYS,
+          Features.KEY_HISTORY,
+          Features.HISTORY_BOUNDS,
+          Features.ROWS,
+          Features.RECORD_SCHEMAS,
+          Features.REGISTRY,
+          Features.SCHEMA_VERSIONS,
+          Features.WRITER_VERSIONS,
+          Features.LOCATE_KEYS,
+          Features.MAINTENANCE,
+          Features.MOVE_PLANS,
+          Features.CLIENT_COUNTS,
+          Features.BACKUPS,
+          Features.OUTLINE,
+          Features.UNDO_CHECKS,
+          Features.RESTORE,
+          Features.STORE_CLAIMS,
+          Features.PREVIEWS,
+          Features.DELETION_FORECASTS,
+          Features.RESTORE_RECORDS,
+          Features.MESSAGE_IDS,
+          Features.SPLITS,
+          Features.SPLIT_BOUNDARIES,
+          Features.FORCE_PARTITIONS,
+          Features.METADATA_VERSION,
+          Features.START_RULE,
+          Features.LATEST_ROWS,
+          Features.TICKET_CHANGES,
+          Features.AUTH,
+          Features.PRODUCE_ONCE,
+          Features.PRODUCE_BATCHES,
+          Features.QUEUES,
+          Features.QUEUE_ATTEMPTS,
+          Features.STORED_DISCONNECTS);
 
   private ConnectionHandlers() {}
 
@@ -92,78 +149,7 @@ final class ConnectionHandlers {
             loop.services().nodeId().getAsInt(),
             loop.services().serverVersion(),
             loop.limits().maxFrameBytes(),
-            features(loop)));
+            FEATURES));
     session.routing.onWelcomed(message.getFeatures());
-  }
-
-  private static List<String> features(SessionLoop loop) {
-    List<String> features =
-        new ArrayList<>(
-            List.of(
-                Features.HEARTBEAT,
-                Features.UNCOMMITTED,
-                Features.DECODE_SCHEMA,
-                Features.EMPTY_RECORDS,
-                Features.TOPIC_LOADS,
-                Features.TRANSACTIONS,
-                Features.ACCESS,
-                Features.MISSING_ACLS,
-                Features.ISSUE_TICKETS,
-                Features.PROBLEMS,
-                Features.SAFE_OPERATIONS,
-                Features.SETTINGS,
-                Features.GROUP_PRINCIPALS,
-                Features.LINKS,
-                Features.LINK_COMPARISONS,
-                Features.TRASH,
-                Features.ERASURE,
-                Features.PRESENCE,
-                Features.QUEUE_ADMIN,
-                Features.DEAD_LETTERS,
-                Features.LOST_STREAMS,
-                Features.FILTERS,
-                Features.KEYS,
-                Features.KEY_HISTORY,
-                Features.HISTORY_BOUNDS,
-                Features.ROWS,
-                Features.RECORD_SCHEMAS,
-                Features.REGISTRY,
-                Features.SCHEMA_VERSIONS,
-                Features.WRITER_VERSIONS,
-                Features.LOCATE_KEYS,
-                Features.MAINTENANCE,
-                Features.MOVE_PLANS,
-                Features.CLIENT_COUNTS,
-                Features.BACKUPS,
-                Features.OUTLINE,
-                Features.UNDO_CHECKS,
-                Features.RESTORE,
-                Features.STORE_CLAIMS,
-                Features.PREVIEWS,
-                Features.DELETION_FORECASTS,
-                Features.RESTORE_RECORDS,
-                Features.MESSAGE_IDS,
-                Features.SPLITS,
-                Features.SPLIT_BOUNDARIES,
-                Features.FORCE_PARTITIONS,
-                Features.METADATA_VERSION,
-                Features.START_RULE,
-                Features.LATEST_ROWS,
-                Features.TICKET_CHANGES,
-                Features.AUTH));
-    if (loop.image().supports(Feature.PERSONAL_TICKETS)) {
-      features.add(Features.PRODUCE_ONCE);
-      features.add(Features.PRODUCE_BATCHES);
-    }
-    if (loop.image().supports(Feature.QUEUES)) {
-      features.add(Features.QUEUES);
-    }
-    if (loop.image().supports(Feature.QUEUE_ATTEMPTS)) {
-      features.add(Features.QUEUE_ATTEMPTS);
-    }
-    if (loop.image().supports(Feature.STORED_DISCONNECTS)) {
-      features.add(Features.STORED_DISCONNECTS);
-    }
-    return features;
   }
 }

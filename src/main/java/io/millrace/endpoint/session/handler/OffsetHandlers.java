@@ -50,7 +50,7 @@ final class OffsetHandlers {
               Topics.requirePartition(topic, named.getPartition()),
               message.getTimestampMs(),
               -1,
-              loop.readIsolation(session.isolation())));
+              session.isolation()));
     }
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(loop.offsets(entries), reply -> toMessage(message, reply));

@@ -138,9 +138,7 @@ final class ProduceHandler implements MessageHandler<Produce> {
           new OwnedBuffer(batch(session.format(), message, frame, message.getBatch().remaining()));
       ProduceRequest produce =
           new ProduceRequest(
-              List.of(
-                  new ProduceRequest.Entry(partition, batch)
-                      .placedBy(partitionCount, loop.image())),
+              List.of(new ProduceRequest.Entry(partition, batch).placedBy(partitionCount)),
               acks,
               loop.image().version(),
               deadlineNanos);

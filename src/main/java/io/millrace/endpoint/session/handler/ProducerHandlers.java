@@ -21,7 +21,6 @@ import io.millrace.endpoint.transaction.TransactionContent.CommitId;
 import io.millrace.endpoint.transaction.TransactionWriter;
 import io.millrace.model.Acks;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupRequest.CommitOffsets;
 import io.millrace.model.group.GroupRequest.Member;
@@ -99,10 +98,6 @@ final class ProducerHandlers {
   void produceTransaction(
       StreamSession session, ProduceTransaction message, ByteBuf frame, ClientAccess access) {
     SessionLoop loop = session.loop();
-    if (!loop.image().supports(Feature.TRANSACTIONS)) {
-      throw new StreamException(
-          ErrorCode.UNSUPPORTED_VERSION, "this cluster does not support transactions yet");
-    }
     session.requireNotDraining();
     if (!message.getTransactionalId().isEmpty()) {
       access.require(WRITE, TRANSACTIONAL_ID, message.getTransactionalId());

@@ -87,11 +87,7 @@ final class SubscriptionHandlers {
                 loop, access.filteringKeys(), session.isolation(), group, message.getTopics());
     session
         .streams()
-        .open(
-            message.getStreamId(),
-            message,
-            true,
-            () -> RefusedStream.unless(loop, stream, attempt));
+        .open(message.getStreamId(), message, true, () -> RefusedStream.unless(stream, attempt));
   }
 
   /** Opens a stream. */
@@ -144,11 +140,7 @@ final class SubscriptionHandlers {
                 session.streams().startsQueuesAtEnd());
     session
         .streams()
-        .open(
-            message.getStreamId(),
-            message,
-            true,
-            () -> RefusedStream.unless(loop, stream, attempt));
+        .open(message.getStreamId(), message, true, () -> RefusedStream.unless(stream, attempt));
   }
 
   /** Makes the next stream show its records by their schema. */

@@ -3,7 +3,6 @@ package io.millrace.endpoint.session.queue;
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
@@ -134,12 +133,6 @@ final class AcknowledgeCall {
       PartitionId partition = topic.partitionId(item.getPartition());
       topicNames.put(partition, item.getTopic());
       partsOf(each.type()).computeIfAbsent(partition, first -> new ArrayList<>()).add(each);
-    }
-    if (hasReturns() || !reason.isEmpty()) {
-      access
-          .loop()
-          .image()
-          .require(Feature.QUEUE_ATTEMPTS, "take returns and reasons from workers");
     }
   }
 

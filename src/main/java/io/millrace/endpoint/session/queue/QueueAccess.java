@@ -6,7 +6,6 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.QueueDefaults;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
@@ -38,11 +37,10 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
   /**
    * A new worker of a group.
    *
-   * @throws StreamException if the client may not read for the group, or the cluster has no queues
+   * @throws StreamException if the client may not read for the group
    */
   static QueueAccess of(SessionLoop loop, ClientAccess client, String group) {
     client.require(Operation.READ, ResourceType.GROUP, group);
-    loop.image().require(Feature.QUEUES, "offer queues");
     if (group.isBlank()) {
       throw new StreamException(ErrorCode.INVALID_GROUP_ID, "the group id of the queue is empty");
     }
@@ -57,11 +55,6 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
   /** The same access, as the worker that an earlier request was. */
   QueueAccess as(String memberId) {
     return new QueueAccess(loop, client, new Worker(worker.groupId(), memberId, 0));
-  }
-
-  /** Whether all leaders store the owners of locks, so that fetches can be disowned. */
-  boolean storesLocks() {
-    return loop.image().supports(Feature.STORED_LOCKS);
   }
 
   /** The same access for one fetch; see {@link FetchNumbers}. */
@@ -109,14 +102,13 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
 
   /** Gives up records that the worker does not get. If that fails, their locks end. */
   Future<?> giveUp(PartitionId partition, List<AcquiredRecords> records, AcknowledgeType type) {
-    if (storesLocks() && !records.isEmpty()) {
-      // By owner: the worker may have disowned them, and another have them with the same count.
-      return AcknowledgeCall.giveUp(
-          this,
-          Map.of(
-              partition,
-              records.stream().map(range -> range.acknowledge(type).byOwner()).toList()));
+    if (records.isEmpty()) {
+      return Future.succeededFuture();
     }
-    return AcknowledgeCall.giveUp(this, partition, records, type, () -> true);
+    // By owner: the worker may have disowned them, and another have them with the same count.
+    return AcknowledgeCall.giveUp(
+        this,
+        Map.of(
+            partition, records.stream().map(range -> range.acknowledge(type).byOwner()).toList()));
   }
 }

@@ -8,7 +8,6 @@ import io.millrace.endpoint.session.Pump;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -288,7 +287,7 @@ final class QueueFetcher {
             false,
             Integer.MAX_VALUE,
             fromEarliest,
-            loop.image().supports(Feature.QUEUE_ATTEMPTS) ? hand : Hand.UNKNOWN),
+            hand),
         awaitsLastAttempt);
   }
 
@@ -325,7 +324,7 @@ final class QueueFetcher {
   private final class Fetch {
     private final long beganNanos = loop.nowNanos();
     private final ClusterImage image = loop.image();
-    private final long number = access.storesLocks() ? numbers.current() : FetchNumbers.NONE;
+    private final long number = numbers.current();
     private final List<Source> asked = new ArrayList<>(sources.size());
     private final List<StreamException> failures = new ArrayList<>(0);
     private final int waitMs;

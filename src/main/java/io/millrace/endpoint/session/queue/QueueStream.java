@@ -11,7 +11,6 @@ import io.millrace.endpoint.session.SessionLimits;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.OwnShareSettings;
@@ -108,9 +107,8 @@ public final class QueueStream implements OpenStream {
         new QueueMembership(access, session.origin(), fetcher.topicNames(), this::fail);
     this.output = new QueueOutput(session, id, access, held, fetcher.numbers(), this::pump);
     grant(message.getCreditRecords(), message.getCreditBytes());
-    if (access.storesLocks()) {
-      message.getLost().forEach(lost -> LostStreams.disown(access, lost, fetcher.topics()));
-    }
+
+    message.getLost().forEach(lost -> LostStreams.disown(access, lost, fetcher.topics()));
   }
 
   @Override
@@ -317,7 +315,7 @@ public final class QueueStream implements OpenStream {
    */
   public void acknowledge(Acknowledge message, String reason, int sizeBytes) {
     // A client that closes takes its credit back, and then releases what its program still holds.
-    String cause = reason.isEmpty() && creditRecords == 0 ? abandonedReason() : reason;
+    String cause = reason.isEmpty() && creditRecords == 0 ? Acknowledgement.ABANDONED : reason;
     AcknowledgeCall call =
         new AcknowledgeCall(access, held, message.getItems(), cause, fetcher::topic);
 
@@ -336,10 +334,6 @@ public final class QueueStream implements OpenStream {
         refused -> new Acknowledged(message.getRequestId(), refused),
         () -> onAnswered(adoptedCount > 0));
     pump();
-  }
-
-  private String abandonedReason() {
-    return loop.image().supports(Feature.QUEUE_ATTEMPTS) ? Acknowledgement.ABANDONED : "";
   }
 
   private void onAnswered(boolean hasAdopted) {
@@ -430,6 +424,6 @@ public final class QueueStream implements OpenStream {
     return access.send(
         releases,
         forGood ? ShareRequest.Action.LEAVE : ShareRequest.Action.DISCONNECT,
-        abandonedReason());
+        Acknowledgement.ABANDONED);
   }
 }

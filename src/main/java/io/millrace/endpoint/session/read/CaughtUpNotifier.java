@@ -44,7 +44,7 @@ final class CaughtUpNotifier {
     // Cursors at the end of the log have no lag: new records are delivered to them at once.
 
     SessionLoop loop = stream.session().loop();
-    Isolation isolation = loop.readIsolation(stream.session().isolation());
+    Isolation isolation = stream.session().isolation();
     List<RecordTimes.Start> starts =
         cursors.unfolded().stream()
             .filter(cursor -> !cursor.isIn(TAILING))

@@ -75,7 +75,7 @@ public final class StartResolver {
     this.filter = filter;
     this.session = session;
     this.loop = session.loop();
-    this.isolation = loop.readIsolation(session.isolation());
+    this.isolation = session.isolation();
   }
 
   /**

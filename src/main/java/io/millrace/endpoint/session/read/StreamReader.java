@@ -277,7 +277,7 @@ final class StreamReader {
     List<StreamCursor> cursors = takeNext(any -> true);
     int maxBytes = maxBytes();
     List<FetchRequest.Entry> entries = new ArrayList<>(cursors.size());
-    Isolation isolation = loop.readIsolation(stream.session().isolation());
+    Isolation isolation = stream.session().isolation();
     StreamFilter filter = stream.filter();
     for (StreamCursor cursor : cursors) {
       Optional<KeyHint> hint = filter == null ? Optional.empty() : filter.hint(cursor);

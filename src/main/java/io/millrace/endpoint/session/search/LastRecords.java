@@ -90,8 +90,7 @@ public final class LastRecords {
       return;
     }
 
-    FetchRequest.Entry entry =
-        new FetchRequest.Entry(partition, offset, -1, READ_BYTES, loop.readIsolation(isolation));
+    FetchRequest.Entry entry = new FetchRequest.Entry(partition, offset, -1, READ_BYTES, isolation);
     var unused =
         loop.partitions()
             .fetch(

@@ -76,7 +76,7 @@ public final class MatchSearch {
   }
 
   private List<OffsetsRequest.Entry> entriesOf(TopicImage topic, long timestampMs) {
-    Isolation read = loop.readIsolation(isolation);
+    Isolation read = isolation;
     return IntStream.range(0, topic.partitions().size())
         .mapToObj(i -> new OffsetsRequest.Entry(topic.partitionId(i), timestampMs, -1, read))
         .toList();
@@ -195,7 +195,7 @@ public final class MatchSearch {
         partition.readOffset(),
         -1,
         Scan.BLOCK_BYTES,
-        loop.readIsolation(isolation),
+        isolation,
         hints.of(partition.id, partition.endOffset(), partition.isBackward, partition.wanted));
   }
 

@@ -131,7 +131,7 @@ public final class RecordSearch {
   }
 
   private Future<Buffer> run() {
-    Isolation isolation = loop.readIsolation(Isolation.COMMITTED);
+    Isolation isolation = Isolation.COMMITTED;
     List<OffsetsRequest.Entry> ends = new ArrayList<>();
     List<OffsetsRequest.Entry> starts = new ArrayList<>();
     List<OffsetsRequest.Entry> commonEnds = new ArrayList<>();

@@ -7,7 +7,6 @@ import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.KeyPage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -91,13 +90,11 @@ public final class RowRead extends TopicSearch {
 
   /**
    * @param access of a client that may read the topic, {@link ClientAccess#filteringKeys}
-   * @throws StreamException INVALID_REQUEST, INVALID_RESUME_TOKEN, QUOTA_EXCEEDED, or the error of
-   *     an unfinished upgrade
+   * @throws StreamException INVALID_REQUEST, INVALID_RESUME_TOKEN or QUOTA_EXCEEDED
    */
   public RowRead(SessionLoop loop, ClientAccess access, TopicImage topic, Options options) {
     super(loop, access, topic);
     KeyClient.requireIndex(topic);
-    loop.image().require(Feature.ROW_LISTS, "list the rows of a table");
     requireLimit(options.limit());
     OpaqueBytes prefix = options.prefix();
     if (prefix.size() > KeyPage.MAX_EXACT_KEY_BYTES) {

@@ -17,7 +17,6 @@ import io.millrace.endpoint.session.search.KeyLookup;
 import io.millrace.model.Acks;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.KeyOffsets;
 import io.millrace.model.KeyResult;
 import io.millrace.model.StreamException;
@@ -79,7 +78,6 @@ public final class ConditionalRequest {
 
   /** Begins as above; with an id, as a produceWithId. */
   void begin(ByteBuf frame, @Nullable MessageId messageId) {
-    loop.image().require(Feature.KEY_INDEX, "write under a condition");
     session.requireNotDraining();
     Promise<PlainPart> done = Promise.promise();
     ClientCondition condition = condition();
@@ -136,9 +134,7 @@ public final class ConditionalRequest {
    * writers create the key in another partition, so this one must not create it too.
    */
   private ClientCondition guarded(ClientCondition condition, KeyPartitions keys) {
-    return condition.offset() == KeyOffsets.ABSENT
-            && keys.hasMisplacedKey()
-            && loop.image().supports(Feature.DELETED_KEYS)
+    return condition.offset() == KeyOffsets.ABSENT && keys.hasMisplacedKey()
         ? BEHIND_TOMBSTONE
         : condition;
   }

@@ -250,7 +250,7 @@ final class EndpointProducer {
   private void send(PlainBatch batch) {
     ProduceRequest request =
         new ProduceRequest(
-            List.of(batch.entry(partition).placedBy(batch.partitionCount(), loop.image())),
+            List.of(batch.entry(partition).placedBy(batch.partitionCount())),
             batch.acks(),
             loop.image().version(),
             batch.deadlineNanos());

@@ -175,7 +175,6 @@ public final class PlainTransaction {
     }
     List<PartitionBatches> plain = parts.stream().map(this::batches).toList();
     return RequeuedJob.fitted(loop, new TransactionContent(plain, offsets, commitId))
-        .compose(content -> UnclaimedRequeue.announce(loop, content, deadlineNanos).map(content))
         .compose(content -> loop.services().transactions().write(content, deadlineNanos));
   }
 

@@ -12,7 +12,6 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TicketProducerIds;
@@ -143,7 +142,7 @@ public final class TicketWrites {
                 List.of(
                     batch
                         .entry(topic.partitionId(message.getPartition()))
-                        .placedBy(batch.partitionCount(), loop.image())),
+                        .placedBy(batch.partitionCount())),
                 Acks.ALL,
                 loop.image().version(),
                 loop.requestDeadline()),
@@ -273,8 +272,7 @@ public final class TicketWrites {
       SessionLoop loop, Map<PartitionId, PlainBatch> batches, long deadlineNanos) {
     List<ProduceRequest.Entry> entries = new ArrayList<>(batches.size());
     batches.forEach(
-        (partition, batch) ->
-            entries.add(batch.entry(partition).placedBy(batch.partitionCount(), loop.image())));
+        (partition, batch) -> entries.add(batch.entry(partition).placedBy(batch.partitionCount())));
     Promise<List<BatchResult>> results = Promise.promise();
     loop.partitions()
         .produce(
@@ -328,7 +326,6 @@ public final class TicketWrites {
 
   private static void requireValid(StreamSession session, List<PlainRecord> records) {
     session.requireNotDraining();
-    session.loop().image().require(Feature.PERSONAL_TICKETS, "retry the writes of plain records");
     if (records.isEmpty()) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "the request has no records");
     }

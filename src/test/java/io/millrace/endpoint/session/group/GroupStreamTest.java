@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
@@ -217,7 +216,8 @@ final class GroupStreamTest {
 
   @Test
   void shouldNotHoldUpAStopForAMembershipThatDoesNotCome() {
-    // given
+    // given that neither the subscription nor the heartbeat is answered
+    fixture.groups.failures.add(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     fixture.groups.failures.add(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     fixture.send(member(1).build());
     fixture.send(new GetPosition(3L, 1));
@@ -681,7 +681,6 @@ final class GroupStreamTest {
   @Test
   void shouldNotSkipAnAddedPartitionWithDeletedRecordsForADefaultPolicyOfLatest() {
     // given
-    fixture.broker.offer(Feature.FIRST_SUBSCRIPTIONS);
     fixture.broker.publishEpochs();
     fixture.send(member(1).setStart("latest").setOnOutOfRange("latest").build());
     fixture.send(new Unsubscribe(1));
@@ -705,7 +704,6 @@ final class GroupStreamTest {
   @Test
   void shouldStartAtTheFirstEndsForAMinuteAndLaterReportTheRecordsSinceThem() {
     // given a group that never commits
-    fixture.broker.offer(Feature.FIRST_SUBSCRIPTIONS);
     fixture.broker.publishEpochs();
     fixture.broker.append(topic, 0, "past");
     fixture.send(member(1).setStart("latest").setAutoCommitIntervalMs(0).build());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.model.Feature;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.GroupDescribed;
@@ -121,7 +120,6 @@ final class SilentMemberTest {
   @Test
   void shouldDisconnectAWorkerAfterTheSessionTimeoutOfItsQueue() {
     // given
-    fixture.broker.offer(Feature.QUEUE_ATTEMPTS);
     fixture.broker.publishEpochs();
     fixture.send(new SubscribeQueue(1, "q", List.of("t"), false, 1L, 1_000L));
     passSeconds(20, () -> {});

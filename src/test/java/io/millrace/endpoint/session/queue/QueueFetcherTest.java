@@ -2,6 +2,7 @@ package io.millrace.endpoint.session.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bus.request.ShareRequest;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.model.ErrorCode;
@@ -45,9 +46,9 @@ class QueueFetcherTest {
     fixture.shares.fail(ErrorCode.LEADER_NOT_AVAILABLE);
 
     // then
-    assertThat(fixture.shares.requests).hasSize(1);
+    assertThat(fetches()).hasSize(1);
     fixture.pass(200);
-    assertThat(fixture.shares.requests).hasSize(2);
+    assertThat(fetches()).hasSize(2);
   }
 
   @Test
@@ -60,7 +61,7 @@ class QueueFetcherTest {
     fixture.pass(1_000);
 
     // then
-    assertThat(fixture.shares.requests).hasSize(1);
+    assertThat(fetches()).hasSize(1);
   }
 
   @Test
@@ -75,6 +76,10 @@ class QueueFetcherTest {
     fixture.shares.fail(ErrorCode.REQUEST_TIMED_OUT);
 
     // then
-    assertThat(fixture.shares.requests).hasSize(2);
+    assertThat(fetches()).hasSize(2);
+  }
+
+  private List<ShareRequest> fetches() {
+    return fixture.shares.requests.stream().filter(each -> each.limits().maxRecords() > 0).toList();
   }
 }

@@ -1,7 +1,6 @@
 package io.millrace.endpoint.session.queue;
 
 import static io.millrace.model.share.AcknowledgeType.UNDELIVERED;
-import static io.millrace.model.share.AcknowledgeType.UNSENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.request.ShareRequest;
@@ -11,8 +10,8 @@ import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.FakeShares;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
 import io.millrace.model.share.Hand;
@@ -52,11 +51,6 @@ class QueueStreamTest {
   }
 
   private void subscribe(long credit, String... features) {
-    subscribe(Feature.QUEUE_ATTEMPTS, credit, features);
-  }
-
-  private void subscribe(Feature newest, long credit, String... features) {
-    fixture.broker.offer(newest);
     fixture.broker.topic("t", 1);
     fixture.broker.topic("u", 1);
     fixture.send(new Hello(1, 1, "test", List.of(features)));
@@ -182,7 +176,7 @@ class QueueStreamTest {
     AcquiredRecords again = deliver(0, 2);
 
     // then
-    assertThat(acknowledgements()).containsExactly(again.acknowledge(UNDELIVERED));
+    assertThat(acknowledgements()).containsExactly(again.acknowledge(UNDELIVERED).byOwner());
     assertThat(fixture.transport.take()).filteredOn(QueueRecords.class::isInstance).hasSize(1);
     assertThat(shares.fetch).isNull();
   }
@@ -200,7 +194,7 @@ class QueueStreamTest {
     // then
     assertThat(acknowledgements())
         .containsExactlyInAnyOrder(
-            held.acknowledge(UNDELIVERED), arriving.acknowledge(UNDELIVERED));
+            held.acknowledge(UNDELIVERED), arriving.acknowledge(UNDELIVERED).byOwner());
   }
 
   @ParameterizedTest
@@ -244,7 +238,7 @@ class QueueStreamTest {
   }
 
   @Test
-  void shouldTellTheNextLeaderOfRecordsThatTheLastDidNotSend() {
+  void shouldDisownRecordsThatTheLastLeaderDidNotSend() {
     // given
     subscribe(1);
     AcquiredRecords locked = new AcquiredRecords(0, 0, 1);
@@ -255,13 +249,15 @@ class QueueStreamTest {
             ErrorCode.NOT_LEADER_OR_FOLLOWER, "", Optional.empty(), List.of(locked), 0, false));
 
     // then
-    assertThat(acknowledgements()).containsExactly(locked.acknowledge(UNSENT));
+    assertThat(acknowledgements())
+        .map(Acknowledgement::type)
+        .containsExactly(AcknowledgeType.DISOWN);
   }
 
   @Test
   void shouldDisownAFailedFetchUntilALeaderAnswers() {
     // given
-    subscribe(Feature.STORED_LOCKS, 10);
+    subscribe(10);
     deliver(0, 1);
     long number = shares.fetch.worker().connectionId();
     shares.failures.add(ErrorCode.REQUEST_TIMED_OUT);
@@ -276,8 +272,8 @@ class QueueStreamTest {
     assertThat(shares.fetch.worker().connectionId()).isGreaterThan(number);
   }
 
-  private void subscribeAfterLoss(Feature newest) {
-    subscribe(newest, 0);
+  private void subscribeAfterLoss() {
+    subscribe(0);
     shares.requests.clear();
     LostStream lost = new LostStream("a", List.of(new LastDelivery("t", 0, 3L)));
     fixture.send(new SubscribeWorker(2, "q", List.of("t", "u"), false, 1L, 1L, "b", List.of(lost)));
@@ -286,7 +282,7 @@ class QueueStreamTest {
   @Test
   void shouldDisownWhatALostStreamFetchedAfterItsLastMessageFromEachPartition() {
     // when
-    subscribeAfterLoss(Feature.STORED_LOCKS);
+    subscribeAfterLoss();
 
     // then
     assertThat(shares.requests.get(0).worker().memberId()).isEqualTo(LostStreams.memberOf("a"));
@@ -298,20 +294,9 @@ class QueueStreamTest {
   }
 
   @Test
-  void shouldDisownNothingWhileAnOlderNodeMayLead() {
-    // when
-    subscribeAfterLoss(Feature.HIDDEN_MARKERS);
-    shares.fail(ErrorCode.LEADER_NOT_AVAILABLE);
-
-    // then
-    assertThat(acknowledgements()).isEmpty();
-    assertThat(shares.requests).allMatch(request -> request.worker().connectionId() == 0);
-  }
-
-  @Test
   void shouldMarkTheAcceptsThatMayHaveCountedBefore() {
     // given
-    subscribeAfterLoss(Feature.STORED_LOCKS);
+    subscribeAfterLoss();
     shares.requests.clear();
     shares.failures.add(ErrorCode.REQUEST_TIMED_OUT);
 
@@ -340,21 +325,6 @@ class QueueStreamTest {
         .last()
         .extracting(ShareRequest::reason)
         .isEqualTo("a" + clef.repeat(999));
-  }
-
-  @Test
-  void shouldSendNothingThatAnOlderNodeCannotRead() {
-    // given
-    subscribe(Feature.QUEUES, 10);
-
-    // when
-    fixture.send(new AcknowledgeFailure(1L, 1, item(0, 1, "reject"), "why"));
-    acknowledge(0, 1, "return");
-
-    // then
-    assertThat(shares.fetch).isNotNull();
-    assertThat(shares.requests).noneMatch(ShareRequest::hasHandOrReason);
-    assertThat(acknowledgements()).isEmpty();
   }
 
   @Test

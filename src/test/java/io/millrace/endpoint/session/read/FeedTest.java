@@ -8,7 +8,6 @@ import io.millrace.endpoint.session.FakeNodes;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.group.StreamSubscription;
-import io.millrace.model.Feature;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
@@ -25,8 +24,6 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The work and the traffic for readers on a node with three loops, and without a replica. */
 final class FeedTest {
@@ -188,11 +185,9 @@ final class FeedTest {
     assertThat(nodes.network.sentRecords - before).isOne();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldGetEverythingFromALeaderThatCannotSieve(boolean isOfEarlierRelease) {
+  @Test
+  void shouldGetEverythingFromALeaderThatCannotSieve() {
     // given
-    broker.offer(isOfEarlierRelease ? Feature.STORED_LOCKS : Feature.SIEVES);
     nodes.network.restartLeader(0);
     FilteredReader reader = open(0, "key = 'a'");
 
@@ -201,7 +196,7 @@ final class FeedTest {
 
     // then
     assertThat(reader.all()).containsExactly("a=2");
-    assertThat(nodes.network.changes).hasSize(isOfEarlierRelease ? 0 : 1);
+    assertThat(nodes.network.changes).hasSize(1);
   }
 
   @Test

@@ -109,27 +109,6 @@ final class RecordStreamTest {
   }
 
   @Test
-  void shouldWaitForAnOpenTransactionIfTransactionsWereOfferedMeanwhile() {
-    // given
-    broker.offerTransactions(false);
-    fixture.send(SessionFixture.subscribe(1, "t", "latest"));
-    credit(1, MUCH, MUCH);
-    take();
-
-    // when
-    broker.offerTransactions(true);
-    broker.log(topic, 0).openFrom = 0;
-    broker.append(topic, 0, "a");
-    List<String> before = SessionFixture.values(take());
-    broker.log(topic, 0).openFrom = Long.MAX_VALUE;
-    broker.append(topic, 0, "b");
-
-    // then
-    assertThat(before).isEmpty();
-    assertThat(SessionFixture.values(take())).containsExactly("a", "b");
-  }
-
-  @Test
   void shouldOverdrawByOneBatchAndCarryTheDebt() {
     // given
     for (int i = 0; i < 5; i++) {

@@ -7,7 +7,6 @@ import io.millrace.endpoint.session.FakeTransport;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.UrlOptions;
 import io.millrace.filter.Query;
-import io.millrace.model.Feature;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.testing.Http;
@@ -76,11 +75,10 @@ final class ReplicaReadsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"erasable", "out of sync", "mixed releases", "no lease", "another epoch"})
+  @ValueSource(strings = {"erasable", "out of sync", "no lease", "another epoch"})
   void shouldReadOnlyTheLeader(String reason) {
     // given
     fill(Map.of("erasure.enable", "" + reason.equals("erasable")), 3);
-    broker.offer(reason.equals("mixed releases") ? Feature.ERASURE : Feature.REPLICA_STREAMS);
     broker.follow(!reason.equals("out of sync"));
     fixture.hasLease = !reason.equals("no lease");
     broker.replica.leaderEpoch -= reason.equals("another epoch") ? 1 : 0;
@@ -98,7 +96,6 @@ final class ReplicaReadsTest {
   /** Gives the leader three records, and the replica so many. */
   private void fill(Map<String, String> settings, int replicated) {
     topic = broker.topic("t", 1, settings);
-    broker.offer(Feature.REPLICA_STREAMS);
     broker.follow(true);
     IntStream.range(0, 3).forEach(i -> broker.append(topic, 0, "leader" + i));
     IntStream.range(0, replicated).forEach(this::replicate);

@@ -37,7 +37,6 @@ final class TailTurnsTest {
 
   @BeforeEach
   void subscribeAll() {
-    broker.offerTransactions(true);
     for (int i = 0; i < 3 * CrowdLimits.DEFAULT.readersPerStep(); i++) {
       follow(MUCH);
     }

@@ -3,7 +3,6 @@ package io.millrace.endpoint.session.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.session.SessionFixture;
-import io.millrace.model.Feature;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Error;
@@ -70,7 +69,6 @@ final class RowReadPropertyTest {
   void shouldListEachRowOnceAndInOrder(int seed) {
     // given
     Random random = Seeds.random(seed);
-    fixture.broker.offer(Feature.ROW_LISTS);
     TopicImage topic = fixture.broker.indexedTopic("t", random.nextInt(1, 14));
     int largeBytes = seed % 4 == 0 ? 200_000 : 1;
     IntStream.range(0, random.nextInt(200)).forEach(i -> write(random, topic, largeBytes));
@@ -108,13 +106,11 @@ final class RowReadPropertyTest {
   }
 
   @Test
-  void shouldWaitForTheUpgradeAndRefuseTheCursorOfAnotherTopic() {
+  void shouldRefuseTheCursorOfAnotherTopic() {
     // given
     fixture.broker.indexedTopic("t", 1);
 
     // when
-    Error early = (Error) ask("", null, 1);
-    fixture.broker.offer(Feature.ROW_LISTS);
     fixture.broker.topic("another", 1);
     String cursor = ((RowsListed) ask("", null, 1)).getNext();
     fixture.broker.removeTopic("t");
@@ -122,7 +118,6 @@ final class RowReadPropertyTest {
     Error replaced = (Error) ask("", cursor, 1);
 
     // then
-    assertThat(early.getMessage()).contains("list the rows of a table");
     assertThat(replaced.getName()).isEqualTo("INVALID_RESUME_TOKEN");
   }
 }

@@ -9,7 +9,6 @@ import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.StreamSessionTest;
 import io.millrace.model.Acks;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.PlainRecord;
@@ -30,9 +29,7 @@ final class ConditionalProduceTest {
   private final TopicImage topic = broker.topic("t", 1);
 
   @BeforeEach
-  void upgrade() {
-    broker.offer(Feature.KEY_INDEX);
-  }
+  void upgrade() {}
 
   private static List<PlainRecord> records(String... values) {
     return Stream.of(values).map(value -> SessionFixture.plain(null, value)).toList();
@@ -95,7 +92,6 @@ final class ConditionalProduceTest {
   void shouldSendConditionsOnDifferentKeysTogetherAndKeepTheOrder() {
     // given
     broker.indexedTopic("keyed", 1);
-    broker.offer(Feature.KEY_INDEX);
 
     // when
     sendIfAbsent(1, "a");
@@ -118,7 +114,6 @@ final class ConditionalProduceTest {
   void shouldLetOtherKeysPassOneThatIsNotDecided() {
     // given
     broker.indexedTopic("keyed", 1);
-    broker.offer(Feature.KEY_INDEX);
     broker.refusals.add(ErrorCode.KEY_INDEX_BEHIND);
 
     // when
@@ -135,7 +130,6 @@ final class ConditionalProduceTest {
   void shouldAnswerConditionsInFlightWhenTheServerStops() {
     // given
     broker.indexedTopic("keyed", 1);
-    broker.offer(Feature.KEY_INDEX);
     sendIfAbsent(1, "a");
     sendIfAbsent(2, "b");
 
@@ -147,20 +141,6 @@ final class ConditionalProduceTest {
         .hasSize(2)
         .allSatisfy(
             answer -> StreamSessionTest.assertError(answer, ErrorCode.UNKNOWN_OUTCOME, "may"));
-  }
-
-  @Test
-  void shouldWaitForTheUpgradeOfAllNodes() {
-    // given
-    broker.offer(Feature.TRANSACTIONS);
-
-    // when
-    sendIf(1, "a");
-
-    // then
-    StreamSessionTest.assertError(
-        fixture.transport.take().get(0), ErrorCode.UNSUPPORTED_VERSION, "condition");
-    assertThat(broker.produces).isEmpty();
   }
 
   @Test
