@@ -65,12 +65,16 @@ async function should(name, body, options = {}) {
     constructor() {
       socket = this;
     }
-    send = (text) => sent.push(JSON.parse(text));
+    send(text) {
+      const message = JSON.parse(text);
+      if (message.type !== 'placeRecords') return void sent.push(message);
+      queueMicrotask(() => answer(message, { type: 'recordsPlaced', producer: 'p', partitions: message.records.map(() => 0), batchBytes: 1 << 20, recordBytes: 1 << 20 }));
+    }
     close() {}
   }
   const client = new Millrace('http://127.0.0.1', { WebSocket, maxBlockMs: 2_000, timeoutMs: 5_000, ...options });
   const tell = (message) => socket.onmessage({ data: JSON.stringify(message) });
-  const welcome = (features = ['filters', 'keys', 'queues', 'recordSchemas']) => tell({ type: 'welcome', maxFrameBytes: 4 << 20, features });
+  const welcome = (features = ['startRule', 'storedDisconnects']) => tell({ type: 'welcome', maxFrameBytes: 4 << 20, features });
   const answer = ({ requestId }, reply) => tell({ requestId, ...reply });
   try {
     await body({ client, sent, welcome, answer, tell, refuse: () => socket.onerror(), greet: () => socket.onopen(), cut: (code = 1006) => socket.onclose({ code }) });
@@ -83,6 +87,7 @@ async function should(name, body, options = {}) {
   }
 }
 
+const STORED = { type: 'batchesProduced', baseOffsets: ['0'], unknownPartitions: [] };
 const t = [{ value: 'v' }];
 // A transaction waits for the sends before it.
 const everyCall = (client) => states(client.sendTransaction({ t }), client.latest('t', 'k'), client.send('t', t), client.sendTransaction({ t }));
@@ -98,7 +103,7 @@ await should('end calls that get no reply', async ({ client, welcome }) => {
 });
 
 await should('name the cause for which the server has retried a write', async ({ client, sent, welcome, answer }) => {
-  welcome(['messageIds']);
+  welcome();
   const failure = client.send('t', t, { messageId: 'm' }).catch((error) => error);
   await turn();
   const write = sent.at(-1);
@@ -117,8 +122,8 @@ await should('encode a write only once an earlier deletion has ended, which may 
   states(send(null), send('v'));
   assert.deepEqual(await next(), ['encodeRecords']);
   answer(sent.shift(), { type: 'encodedRecords', records: [{ key: 'k', value: null }] });
-  assert.deepEqual(await next(), ['produceRecords']);
-  answer(sent.shift(), { type: 'produced', results: [] });
+  assert.deepEqual(await next(), ['produceBatches']);
+  answer(sent.shift(), STORED);
   assert.deepEqual(await next(), ['encodeRecords']);
 });
 
@@ -137,7 +142,7 @@ await should('end calls whose connection stays lost, and never send them later',
   await pass(1_000);
   cut();
   await pass(1_999);
-  assert.deepEqual(calls, ['waiting', 'waiting', 'UNKNOWN_OUTCOME', 'waiting']);
+  assert.deepEqual(calls, Array(4).fill('waiting'));
   await pass(1);
   assert.deepEqual(calls, ['UNKNOWN_OUTCOME', 'CONNECTION_LOST', 'UNKNOWN_OUTCOME', 'CONNECTION_LOST']);
   const inDoubt = sent.splice(0).find(({ type }) => type === 'produceTransaction');
@@ -192,19 +197,17 @@ await should('keep the order of sends that are encoded out of order', async ({ c
     answer(request, records[0].value === 'bad' ? { type: 'error', name: 'INVALID_RECORD' } : { type: 'recordsEncoded', records });
     await turn();
   }
-  answer(sent[0], { type: 'produced', results: [] });
+  answer(sent[0], STORED);
   await turn();
-  assert.deepEqual(sent.map(({ records }) => records[0].value), ['a', 'plain', 'b']);
+  assert.deepEqual(sent.flatMap(({ records, batches }) => records ?? batches[0].records).map(({ value }) => value), ['a', 'plain', 'b']);
   assert.deepEqual(calls, ['done', 'INVALID_RECORD', 'waiting', 'waiting']);
 });
 
-await should('send an older broker nothing about schemas', async ({ client, sent, welcome }) => {
-  welcome(['filters', 'keys']);
-  const decode = 'schema';
-  const calls = states(client.send('t', t, { encode: 'schema' }), client.latest('t', 'k', { decode }), first(client.subscribe({ topics: ['t'], decode })));
+await should('end with an error on a cluster of an older release', async ({ client, sent, welcome }) => {
+  const calls = states(client.send('t', t), first(client.subscribe({ topics: ['t'] })));
+  welcome(['storedDisconnects']);
   await turn();
-  assert.deepEqual(calls, Array(3).fill('UNSUPPORTED_VERSION'));
-  assert.deepEqual(sent.map(({ type }) => type), ['unsubscribe']);
+  assert.deepEqual([calls, sent], [Array(2).fill('UNSUPPORTED_VERSION'), []]);
 });
 
 await should('send nothing for which the broker would close the connection', async ({ client, sent, welcome }) => {
@@ -245,8 +248,8 @@ const jobs = { group: 'g', topics: ['t'] };
 const LOCK_MS = 1_200;
 
 /** A broker for one worker. exchange answers its requests, and returns what it has sent since the last call. */
-function queueOf({ sent, welcome, answer, tell }, features = ['queues', 'queueAttempts']) {
-  welcome(features);
+function queueOf({ sent, welcome, answer, tell }) {
+  welcome();
   const { streamId, creditRecords } = sent.shift();
   tell({ type: 'subscribed', streamId });
   const shown = ({ type, items, reason, records }) =>
@@ -277,19 +280,14 @@ function handling(client, options = {}) {
   return { runs, errors, worker: client.work({ ...jobs, onError: ({ name }) => errors.push(name), ...options }, handler) };
 }
 
-for (const [features, expected] of [
-  [['queues', 'queueAttempts'], ['credit -3', 'return 1-2', 'release 0', 'leaveQueue']],
-  [['queues'], ['credit -3', 'release 1-2', 'release 0', 'unsubscribe']],
-]) {
-  await should(`use only the attempts of records that a leaving loop was given, with ${features}`, async (test) => {
-    const worker = test.client.work({ ...jobs, creditRecords: 3 });
-    const { deliver, exchange } = queueOf(test, features);
-    deliver([0, 1, 2]);
-    await first(worker);
-    worker.close();
-    assert.deepEqual(await exchange(), expected);
-  });
-}
+await should('use only the attempts of records that a leaving loop was given', async (test) => {
+  const worker = test.client.work({ ...jobs, creditRecords: 3 });
+  const { deliver, exchange } = queueOf(test);
+  deliver([0, 1, 2]);
+  await first(worker);
+  worker.close();
+  assert.deepEqual(await exchange(), ['credit -3', 'return 1-2', 'release 0', 'leaveQueue']);
+});
 
 await should('renew the records that wait for a loop, and return them when it is stuck', async (test) => {
   const loop = test.client.work({ ...jobs, creditRecords: 3 })[Symbol.asyncIterator]();
@@ -332,15 +330,14 @@ await should('send the last answers of a loop on the next connection if the brok
 });
 
 await should('tell what the latest streams of a worker have received', async (test) => {
-  const features = ['queues', 'queueAttempts', 'lostStreams'];
   test.client.work({ ...jobs, creditRecords: 3 });
-  const { deliver } = queueOf(test, features);
+  const { deliver } = queueOf(test);
   deliver([0]);
   deliver([1, 2]);
   for (let i = 0; i < 5; i++) {
     test.cut();
     await pass(1_000);
-    test.welcome(features);
+    test.welcome();
   }
   const all = test.sent.filter(({ type }) => type === 'subscribeWorker');
   assert.deepEqual(all[1].lost.map(({ received }) => received), [[{ topic: 't', partition: 0, number: 2 }], []]);
@@ -427,14 +424,6 @@ await should('give the causes of a failure as its reason', async (test) => {
   deliver([0]);
   runs[0].reject(new TypeError('fetch failed', { cause: { code: 'ECONNREFUSED', password: 'secret' } }));
   assert.deepEqual(await exchange(), ['release 0 TypeError: fetch failed; caused by code: ECONNREFUSED']);
-});
-
-await should('keep a job for which no handler is free, if the broker takes no returns', async (test) => {
-  const { runs } = handling(test.client);
-  const { deliver, exchange } = queueOf(test, ['queues']);
-  deliver([0, 1]);
-  runs[0].reject(new Error('unknown to this broker'));
-  assert.deepEqual([await exchange(), runs.length], [['release 0'], 2]);
 });
 
 await should('tell of a topic that was replaced between two connections', async (test) => {

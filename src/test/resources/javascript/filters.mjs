@@ -6,7 +6,7 @@ import { Millrace } from '../../../main/resources/io/millrace/javascript/millrac
 const [url] = process.argv.slice(2);
 
 /** A client whose sockets are in the test's hand. */
-async function scripted(features = ['filters', 'keys']) {
+async function scripted() {
   const sent = [];
   let socket;
   let onWelcome;
@@ -17,11 +17,15 @@ async function scripted(features = ['filters', 'keys']) {
     constructor() {
       socket = this;
       queueMicrotask(() => {
-        tell({ type: 'welcome', maxFrameBytes: 1 << 20, features });
+        tell({ type: 'welcome', maxFrameBytes: 1 << 20, features: ['startRule', 'storedDisconnects'] });
         onWelcome();
       });
     }
-    send = (text) => sent.push(JSON.parse(text));
+    send(text) {
+      const { type, requestId, records } = sent[sent.push(JSON.parse(text)) - 1];
+      if (type !== 'placeRecords') return;
+      queueMicrotask(() => tell({ type: 'recordsPlaced', requestId, producer: 'p', partitions: records.map(() => 0), batchBytes: 1 << 20, recordBytes: 1 << 20 }));
+    }
     close = () => queueMicrotask(() => this.onclose?.({ code: 1000 }));
   }
   const first = welcomed();
@@ -48,7 +52,7 @@ const offsetOf = async (next) => (await next).value.offset;
   const headers = [{ name: 'h', valueBase64: '/w==' }];
   const closed = assert.rejects(client.send('t', [{ keyJson: 7, valueJson: { cents: 14 } }, { keyBase64: 'AA==', valueBase64: 'AQ==', headers }, { key: 'k', value: null }]));
   await turn();
-  assert.deepEqual(sent('produceRecords')[0].records, [
+  assert.deepEqual(sent('produceBatches')[0].batches[0].records, [
     { key: '7', value: '{"cents":14}' },
     { keyBase64: 'AA==', valueBase64: 'AQ==', headers },
     { key: 'k', value: null },
@@ -84,7 +88,7 @@ const offsetOf = async (next) => (await next).value.offset;
   for (const [call, message] of calls) await assert.rejects(async () => Promise.race([call(), turn()]), { name: 'TypeError', message }, String(call));
   const forwarded = assert.rejects(client.send('t', [{ ...place, offset: 5n, value: '\u{1F600}', deliveryCount: 1, accept() {} }]), { name: 'CLOSED' });
   await turn();
-  assert.equal(sent('produceRecords').length, 1);
+  assert.equal(sent('produceBatches').length, 1);
   client.close();
   await forwarded;
 }
@@ -236,16 +240,6 @@ for (const doubt of [(tell) => tell('gap', { ...place, fromOffset: '6', toOffset
   client.close();
   await Promise.all([write, lookup]);
   assert.deepEqual([sent('produceIf').length, sent('getLatest').length], [1, 2]);
-}
-
-{ // An older broker gets no message that it does not know.
-  const { client, sent } = await scripted([]);
-  const unsupported = { name: 'UNSUPPORTED_VERSION' };
-  await assert.rejects(client.subscribe({ topics: ['t'], select: 'a' })[Symbol.asyncIterator]().next(), unsupported);
-  await assert.rejects(client.latest('t', 'k'), unsupported);
-  await assert.rejects(client.send('t', [{ value: 'v' }], { ifEndOffset: 0 }), unsupported);
-  assert.deepEqual(['subscribeFiltered', 'getLatest', 'produceIf'].flatMap(sent), []);
-  client.close();
 }
 
 const millrace = new Millrace(url);

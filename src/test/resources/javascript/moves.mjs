@@ -34,7 +34,7 @@ class Socket {
 }
 
 /** @type {(nodeId: number) => object} */
-const welcome = (nodeId) => ({ type: 'welcome', clusterId: 'c', nodeId, maxFrameBytes: 1e6, features: ['keys', 'queues'] });
+const welcome = (nodeId) => ({ type: 'welcome', clusterId: 'c', nodeId, maxFrameBytes: 1e6, features: ['startRule', 'storedDisconnects'] });
 
 function connect(onDisconnected = assert.fail) {
   sockets.length = 0;
@@ -88,7 +88,7 @@ assert.deepEqual([types(sockets[0]), types(next)], [['hello', 'subscribe', 'comm
 sockets[0].say({ type: 'committed', requestId: '0', streamId: 1, offsets: [] });
 while (sockets[0].readyState === 1) await turn();
 assert.deepEqual([client.connectionState, sockets[0].code], ['connected', undefined]);
-assert.deepEqual(next.sent.at(-1), { ...sockets[0].sent[1], memberEpoch: 4, start: 'offsets', offsets: [{ topic: 't', partition: 0, offset: '7' }], lastRecords: null });
+assert.deepEqual(next.sent.at(-1), { ...sockets[0].sent[1], memberEpoch: 4, start: 'offsets', offsets: [{ topic: 't', partition: 0, offset: '7' }], lastRecords: null, resumeToken: 'AQFjAIQY_p4' });
 client.close();
 
 // A request in flight is answered first.

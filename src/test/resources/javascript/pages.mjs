@@ -30,7 +30,7 @@ const refusal = (name) => ({ type: 'error', name, message: name });
 
 /** A broker with two partitions, whose network fails as fault says: before a request, or after it. */
 class Broker {
-  features = ['filters', 'keyHistory', 'ticketChanges', 'messageIds', 'produceOnce'];
+  features = ['startRule', 'storedDisconnects', 'ticketChanges'];
   ticket = () => ticketOf('ann', 'a', 'b');
   fault = () => null;
   sent = [];
@@ -92,14 +92,8 @@ class Broker {
   }
 }
 
-/** Runs a case against a broker of 0.6.0, and against one that takes all batches in one request. */
-async function should(name, body, options = {}) {
-  for (const features of [[], ['produceBatches']]) await runWith(features, `${name} ${features}`, body, options);
-}
-
-async function runWith(features, name, body, { prepare, ...options }) {
+async function should(name, body, { prepare, ...options } = {}) {
   const broker = new Broker();
-  broker.features.push(...features);
   prepare?.(broker);
   class WebSocket {
     readyState = 1;
@@ -177,12 +171,12 @@ for (const broken of [() => new Promise(() => {}), () => '<html>', () => undefin
 }
 
 /** Runs a case with reuseTicket. Each call of the ticket function gives another ticket, and is counted in backend.calls. */
-function shouldReusing(name, body, { features = ['storedDisconnects'], reuseTicket = true, prepare = undefined } = {}) {
+function shouldReusing(name, body, { reuseTicket = true, prepare = undefined } = {}) {
   const backend = { calls: 0, ticket: (number) => `${ticketOf('ann')}${number}` };
-  return runWith(features, name, (parts) => body({ ...parts, backend }), { reuseTicket, prepare, ticket: () => backend.ticket(++backend.calls) });
+  return should(name, (parts) => body({ ...parts, backend }), { reuseTicket, prepare, ticket: () => backend.ticket(++backend.calls) });
 }
 
-for (const [name, options, calls] of [['with reuseTicket', {}, 1], ['without it', { reuseTicket: false }, 3], ['on an older cluster', { features: [] }, 3]]) {
+for (const [name, options, calls] of [['with reuseTicket', {}, 1], ['without it', { reuseTicket: false }, 3]]) {
   await shouldReusing(`call the ticket function ${calls} times for three connections ${name}`, async ({ client, broker, backend }) => {
     for (let i = 0; i < 2; i++) {
       broker.cut();
@@ -192,7 +186,7 @@ for (const [name, options, calls] of [['with reuseTicket', {}, 1], ['without it'
   }, options);
 }
 
-for (const [name, options, refused, calls] of [['is accepted', {}, false, 1], ['has expired', {}, true, 2], ['meets an older cluster', { features: [] }, false, 2]]) {
+for (const [name, options, refused, calls] of [['is accepted', {}, false, 1], ['has expired', {}, true, 2]]) {
   await shouldReusing(`keep its first ticket while no node answers, until it ${name}`, async ({ client, broker, backend }) => {
     for (let i = 0; i < 5; i++) await pass(10_000);
     assert.deepEqual([client.connectionState, backend.calls], ['reconnecting', 1]);
@@ -252,7 +246,7 @@ await shouldReusing('stay out after a revocation while the backend gives no tick
   assert.deepEqual([client.connectionState, broker.count('hello')], ['closed', 2]);
 });
 
-await runWith([], 'end when a ticket that it cannot replace is revoked', ({ client, broker }) => {
+await should('end when a ticket that it cannot replace is revoked', ({ client, broker }) => {
   broker.socket.onclose({ code: 4013 });
   assert.equal(client.connectionState, 'closed');
 }, { ticket: ticketOf('ann') });
@@ -302,7 +296,7 @@ await should('fail only the invalid send of a batch, and replace an evicted prod
   assert.deepEqual(broker.logs[0], ['a', 'b', 'c', 'd']);
 });
 
-for (const [change, next, stored] of [[{ evicted: 1 }, 'done', 'ab'], [{ features: [] }, 'done', 'ab'], [{ ticket: () => ticketOf('bob') }, 'AUTHENTICATION_FAILED', 'a']]) {
+for (const [change, next, stored] of [[{ evicted: 1 }, 'done', 'ab'], [{ ticket: () => ticketOf('bob') }, 'AUTHENTICATION_FAILED', 'a']]) {
   await should(`not repeat a write after a change of ${Object.keys(change)}`, async ({ broker, send }) => {
     broker.loseReply(() => Object.assign(broker, change));
     const calls = outcomes(['a', 'b'].map(send));
@@ -320,7 +314,7 @@ for (const [change, first, next, ends] of [
   ["its token's expiry", oauthOf('ann', 1), oauthOf('ann', 2), false],
 ]) {
   await should(`${ends ? 'end' : 'keep'} a person's rows and sends after a change of ${change}`, async ({ client, broker, send }) => {
-    Object.assign(broker, { ticket: () => first, features: [...broker.features, 'presence'], setPresence: () => ({ type: 'presenceSet' }) });
+    Object.assign(broker, { ticket: () => first, setPresence: () => ({ type: 'presenceSet' }) });
     broker.cut();
     await pass(100);
     await client.enter('online', 'lobby', {}, { onError: () => {} });

@@ -20,7 +20,7 @@ await should('subscribe to the lists of the call on every connection', async ({ 
   for (const connect of [welcome, reconnect]) {
     [topics[0], partitions[0]] = [`${topics[0]}+`, partitions[0] + 1];
     await connect();
-    assert.deepEqual([last('subscribe').topics, last('subscribe').partitions, last('subscribeQueue').topics], [['t'], [0], ['t']]);
+    assert.deepEqual([last('subscribe').topics, last('subscribe').partitions, last('subscribeWorker').topics], [['t'], [0], ['t']]);
   }
 });
 

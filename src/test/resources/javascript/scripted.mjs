@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
 
-const FEATURES = ['filters', 'keys', 'keyHistory', 'rows', 'erasure', 'presence', 'queues', 'queueAttempts', 'recordSchemas', 'produceOnce', 'produceBatches', 'messageIds'];
+const FEATURES = ['startRule', 'storedDisconnects'];
 
 let nowMs = 0;
 const timers = new Set();

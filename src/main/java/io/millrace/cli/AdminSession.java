@@ -176,9 +176,9 @@ final class AdminSession implements AutoCloseable {
     return withOffsets(topics, List.of());
   }
 
-  /** The partitions that splits have created; none from a broker that does not show them. */
+  /** The partitions that splits have created. */
   List<ChildPartition> children(TopicName topic) throws InterruptedException {
-    return unless(ErrorCode.UNSUPPORTED_VERSION, admin.childPartitions(topic)).orElse(List.of());
+    return await(admin.childPartitions(topic));
   }
 
   /** A topic with its offsets, and the transactions behind which its readers wait. */

@@ -3,11 +3,8 @@ package io.millrace.cli;
 import io.millrace.client.Admin;
 import io.millrace.client.ClusterDetails;
 import io.millrace.client.ClusterDetails.NodeDetails;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.RemovalReport;
-import io.millrace.model.StreamException;
 import io.millrace.model.access.Acl;
-import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -64,7 +61,7 @@ final class ClusterCommand extends CommandGroup {
       json.getJsonArray("nodes").forEach(node -> clients.addTo((JsonObject) node));
       health.warning().ifPresent(warning -> json.put("warning", warning));
       health.backupMs().ifPresent(ms -> json.put("backupMs", ms));
-      health.upgradeVersion().ifPresent(version -> json.put("upgradeVersion", version));
+      json.put("upgradeVersion", health.upgradeVersion());
       if (!health.expiring().isEmpty()) {
         json.put("expiring", new JsonArray(health.expiring()));
       }
@@ -72,9 +69,7 @@ final class ClusterCommand extends CommandGroup {
     } else {
       health.warning().ifPresent(this::print);
       lines(health.cluster()).forEach(this::print);
-      health
-          .upgradeVersion()
-          .ifPresent(version -> print("metadata version for upgrades: " + version));
+      print("metadata version for upgrades: " + health.upgradeVersion());
       clients
           .summary(
               health.cluster().nodes().stream()
@@ -145,35 +140,13 @@ final class ClusterCommand extends CommandGroup {
       } else {
         print(
             "node " + node + (dryRun ? " would be" : " is being") + " drained",
-            AdminSession.await(drain(session.admin(), node, dryRun)));
+            AdminSession.await(session.admin().cluster().drain(node, dryRun)));
         MovePlanText.ifKnown(session.admin().cluster().planDrain(node))
             .map(plan -> dryRun ? MovePlanText.preview(plan) : MovePlanText.warnings(plan))
             .ifPresent(lines -> lines.forEach(this::print));
         ConnectedClients.ask(session.admin()).beforeStop(node).ifPresent(this::print);
       }
     }
-  }
-
-  private static Future<RemovalReport> drain(Admin admin, int node, boolean dryRun) {
-    return admin
-        .cluster()
-        .drain(node, dryRun)
-        .recover(
-            error ->
-                !dryRun
-                        && error instanceof StreamException known
-                        && known.code() == ErrorCode.UNSUPPORTED_VERSION
-                    ? admin
-                        .drainNode(node)
-                        .map(
-                            replicas ->
-                                new RemovalReport(
-                                    replicas,
-                                    0,
-                                    List.of(),
-                                    List.of(
-                                        "The broker runs an earlier release, which does not say whether replicas or voters are lost.")))
-                    : Future.failedFuture(error));
   }
 
   @Command(

@@ -3,7 +3,7 @@ package io.millrace.cli;
 import io.millrace.client.ClusterDetails;
 import io.millrace.client.ClusterDetails.NodeDetails;
 import io.millrace.client.ClusterProblems.ProblemDetails;
-import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +15,12 @@ record ClusterHealth(
     ClusterDetails cluster,
     List<ProblemDetails> problems,
     Optional<Long> backupMs,
-    Optional<Integer> upgradeVersion) {
+    int upgradeVersion) {
   private static final String NO_CONTROLLER = "no-controller:";
   private static final String EXPIRING = "certificate-expiring:";
 
   ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
-    this(cluster, problems, Optional.empty(), Optional.empty());
+    this(cluster, problems, Optional.empty(), Feature.latestVersion());
   }
 
   /**
@@ -33,20 +33,13 @@ record ClusterHealth(
       ClusterDetails cluster = AdminSession.await(session.admin().describeCluster());
       return new ClusterHealth(
           cluster,
-          withProblems || cluster.controller() < 0 ? problems(session) : List.of(),
-          AdminSession.unless(
-                  ErrorCode.UNSUPPORTED_VERSION, session.admin().cluster().lastBackupMs())
+          withProblems || cluster.controller() < 0
+              ? AdminSession.await(session.admin().problems("")).problems()
+              : List.of(),
+          Optional.of(AdminSession.await(session.admin().cluster().lastBackupMs()))
               .filter(ms -> ms >= 0),
-          AdminSession.unless(
-              ErrorCode.UNSUPPORTED_VERSION, session.admin().cluster().upgradeVersion()));
+          AdminSession.await(session.admin().cluster().upgradeVersion()));
     }
-  }
-
-  private static List<ProblemDetails> problems(AdminSession session) throws InterruptedException {
-    // The first release only describes its cluster.
-    return AdminSession.unless(ErrorCode.UNSUPPORTED_VERSION, session.admin().problems(""))
-        .map(found -> found.problems())
-        .orElse(List.of());
   }
 
   /** The line that comes first if the node that answered has no lease. */

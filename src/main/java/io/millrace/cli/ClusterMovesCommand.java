@@ -65,7 +65,7 @@ final class ClusterMovesCommand extends Subcommand implements Callable<Integer> 
           ? List.of()
           : List.of(summary(all) + "; see 'millrace cluster moves'");
     } catch (StreamException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED_VERSION && e.code() != ErrorCode.LEADER_NOT_AVAILABLE) {
+      if (e.code() != ErrorCode.LEADER_NOT_AVAILABLE) {
         throw e;
       }
       return List.of();

@@ -2,7 +2,6 @@ package io.millrace.cli;
 
 import io.millrace.client.Admin;
 import io.millrace.client.ClientCount;
-import io.millrace.model.ErrorCode;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -10,11 +9,9 @@ import java.util.stream.Collectors;
 
 /** The clients of the nodes, as the {@code cluster} commands show them. */
 record ConnectedClients(List<ClientCount> counts) {
-  /** Asks the cluster. An earlier release counts none. */
+  /** Asks the cluster. */
   static ConnectedClients ask(Admin admin) throws InterruptedException {
-    return new ConnectedClients(
-        AdminSession.unless(ErrorCode.UNSUPPORTED_VERSION, admin.cluster().clients())
-            .orElse(List.of()));
+    return new ConnectedClients(AdminSession.await(admin.cluster().clients()));
   }
 
   private Optional<ClientCount> of(int node) {

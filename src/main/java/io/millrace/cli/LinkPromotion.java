@@ -24,7 +24,6 @@ final class LinkPromotion {
   private final LinkCommand.Target target;
   private final Options options;
   private final PrintWriter err;
-  private final boolean canCompare;
   private final Set<String> told = new HashSet<>();
   private String waitsFor = "";
   private boolean wasOpen;
@@ -56,13 +55,11 @@ final class LinkPromotion {
     long seconds;
   }
 
-  LinkPromotion(LinksAdmin links, LinkCommand.Target target, Options options, PrintWriter err)
-      throws InterruptedException {
+  LinkPromotion(LinksAdmin links, LinkCommand.Target target, Options options, PrintWriter err) {
     this.links = links;
     this.target = target;
     this.options = options;
     this.err = err;
-    this.canCompare = AdminSession.await(links.canCompare());
   }
 
   LinkComparison compare() throws InterruptedException {
@@ -91,7 +88,7 @@ final class LinkPromotion {
   Optional<LinkComparison> compareFirst() throws InterruptedException {
     LinkDescription link = AdminSession.await(links.describe(target.name));
     wasOpen = isOpen(link);
-    if (link.mirrors().isEmpty() || !wasOpen || !(canCompare || options.records)) {
+    if (link.mirrors().isEmpty() || !wasOpen) {
       return Optional.empty();
     }
     try {
@@ -114,7 +111,7 @@ final class LinkPromotion {
   /** The comparison by which the server has promoted; empty if it has none to show. */
   Optional<LinkComparison> lastComparison() throws InterruptedException {
     try {
-      return canCompare && wasOpen
+      return wasOpen
           ? AdminSession.unless(
               ErrorCode.NOT_FOUND,
               links.compare(target.name, ComparisonRequest.of(ComparisonRequest.OF_PROMOTION)))
@@ -152,13 +149,11 @@ final class LinkPromotion {
 
   private LinkDescription await(CompletableFuture<?> stopped) throws InterruptedException {
     AdminSession.await(
-        canCompare || !options.accepted.isEmpty()
-            ? links.promote(
-                target.name,
-                target.topics,
-                options.accepted,
-                TimeUnit.SECONDS.toMillis(Math.max(0, options.seconds)))
-            : links.switchTo(target.name, MirrorState.PROMOTING, target.topics));
+        links.promote(
+            target.name,
+            target.topics,
+            options.accepted,
+            TimeUnit.SECONDS.toMillis(Math.max(0, options.seconds))));
     LinkDescription last;
     LinkDescription link;
     try {

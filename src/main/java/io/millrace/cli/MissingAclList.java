@@ -1,7 +1,6 @@
 package io.millrace.cli;
 
 import io.millrace.cli.apply.ClusterFile;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.MissingAcls;
 import io.millrace.model.access.PatternType;
@@ -9,7 +8,6 @@ import io.millrace.model.access.Principal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -20,19 +18,11 @@ import java.util.stream.Collectors;
  * @param notes the gaps of the list, and the rows that need a second look
  */
 record MissingAclList(List<Acl> acls, List<String> notes) {
-  /** Asks all nodes, or only the connected one if its release cannot ask the others. */
+  /** Asks all nodes. */
   static MissingAclList ask(ClientOptions client) throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
-      Optional<MissingAcls> all =
-          AdminSession.unless(
-              ErrorCode.UNSUPPORTED_VERSION, session.admin().missingAclsOfCluster());
-      return all.isPresent()
-          ? of(all.get().acls(), gaps(all.get()))
-          : of(
-              AdminSession.await(session.admin().missingAcls()),
-              List.of(
-                  "this node runs an earlier release, which lists only its own clients, and generated"
-                      + " ids as they are; ask each node with -b HOST:PORT"));
+      MissingAcls all = AdminSession.await(session.admin().missingAclsOfCluster());
+      return of(all.acls(), gaps(all));
     }
   }
 
@@ -40,7 +30,7 @@ record MissingAclList(List<Acl> acls, List<String> notes) {
     List<String> gaps = new ArrayList<>();
     for (int node : found.missingNodes()) {
       gaps.add(
-          "the list lacks the clients of node %s; check that it is up, and runs this release with security.mode=report"
+          "the list lacks the clients of node %s; check that it is up, and runs with security.mode=report"
               .formatted(node));
     }
     if (found.isTruncated()) {

@@ -15,12 +15,9 @@ import java.util.Set;
 
 /** The output of commands that show a {@link MovePlan}. */
 final class MovePlanText {
-  /**
-   * The refusals of an earlier release, a single node, a cluster without a controller, and ACLs.
-   */
+  /** The refusals of a single node, a cluster without a controller, and ACLs. */
   private static final Set<ErrorCode> NO_PLAN =
       Set.of(
-          ErrorCode.UNSUPPORTED_VERSION,
           ErrorCode.POLICY_VIOLATION,
           ErrorCode.LEADER_NOT_AVAILABLE,
           ErrorCode.NOT_CONTROLLER,

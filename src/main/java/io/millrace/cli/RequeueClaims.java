@@ -24,7 +24,7 @@ import java.util.Set;
  */
 final class RequeueClaims {
   private static final Set<ErrorCode> NOT_REMEMBERED =
-      Set.of(ErrorCode.UNSUPPORTED_VERSION, ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.NOT_FOUND);
+      Set.of(ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.NOT_FOUND);
 
   private final Admin admin;
   private final String group;
@@ -53,8 +53,7 @@ final class RequeueClaims {
   void claim(List<Origin> origins) throws InterruptedException {
     for (List<Origin> range : ranges(origins)) {
       ShareStatus status = ask(range, DeadLetterAction.CLAIM);
-      // A cluster that knows no claims has redelivered nothing.
-      if (status.error() == ErrorCode.NONE || status.error() == ErrorCode.UNSUPPORTED_VERSION) {
+      if (status.error() == ErrorCode.NONE) {
         range.forEach(origin -> verdicts.put(origin, verdict(origin, status.runs())));
       }
       if (status.obstacles().containsKey(ShareObstacle.MOVED_KEYS)) {

@@ -1,7 +1,6 @@
 package io.millrace.client;
 
 import io.millrace.model.ChildPartition;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.SplitReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
@@ -144,10 +143,7 @@ public final class Admin {
     return change(id -> new CreateTopic(id, name.value(), partitions, given, validateOnly));
   }
 
-  /**
-   * Creates a topic with so many replicas of each partition; fails with UNSUPPORTED_VERSION if the
-   * broker runs an earlier release.
-   */
+  /** Creates a topic with so many replicas of each partition. */
   public Future<TopicChange> createTopic(
       TopicName name,
       int partitions,
@@ -155,25 +151,10 @@ public final class Admin {
       Map<String, String> settings,
       boolean validateOnly) {
     Map<String, String> given = Map.copyOf(settings);
-    return requests
-        .isSupported(Features.TOPIC_LOADS)
-        .compose(
-            supported ->
-                supported
-                    ? change(
-                        id ->
-                            new CreateReplicatedTopic(
-                                id,
-                                name.value(),
-                                partitions,
-                                replicationFactor,
-                                given,
-                                validateOnly))
-                    : Future.failedFuture(
-                        new StreamException(
-                            ErrorCode.UNSUPPORTED_VERSION,
-                            "the broker runs a release that chooses the replication factor itself;"
-                                + " leave it out, or upgrade the broker")));
+    return change(
+        id ->
+            new CreateReplicatedTopic(
+                id, name.value(), partitions, replicationFactor, given, validateOnly));
   }
 
   /** Deletes a topic with its records. */
@@ -261,38 +242,30 @@ public final class Admin {
   }
 
   /**
-   * The loads of topics by name; empty if the broker runs an earlier release.
+   * The loads of topics by name.
    *
    * @param names empty for all topics
    */
   public Future<Map<String, TopicLoad>> topicLoads(Collection<TopicName> names) {
     List<String> asked = names.stream().map(TopicName::value).toList();
-    return requests
-        .isSupported(Features.TOPIC_LOADS)
-        .compose(
-            supported ->
-                supported
-                    ? requests.ask(
-                        id -> new DescribeTopicLoads(id, asked),
-                        true,
-                        TopicLoadsDescribed.class,
-                        reply ->
-                            reply.getTopics().stream()
-                                .collect(Collectors.toMap(TopicLoadEntry::getTopic, TopicLoad::of)))
-                    : Future.succeededFuture(Map.of()));
+    return requests.ask(
+        id -> new DescribeTopicLoads(id, asked),
+        true,
+        TopicLoadsDescribed.class,
+        reply ->
+            reply.getTopics().stream()
+                .collect(Collectors.toMap(TopicLoadEntry::getTopic, TopicLoad::of)));
   }
 
   /** The size and progress of the index of a topic with {@code key.history.enable}. */
   public Future<KeyHistoryStatus> keyHistoryStatus(String topic) {
-    return requests
-        .requiring(Features.KEY_HISTORY, "the history of keys")
-        .ask(
-            id -> new DescribeKeyHistory(id, topic),
-            true,
-            KeyHistoryDescribed.class,
-            reply ->
-                new KeyHistoryStatus(
-                    reply.getSizeBytes(), reply.getIndexedBytes(), reply.getUnindexedBytes()));
+    return requests.ask(
+        id -> new DescribeKeyHistory(id, topic),
+        true,
+        KeyHistoryDescribed.class,
+        reply ->
+            new KeyHistoryStatus(
+                reply.getSizeBytes(), reply.getIndexedBytes(), reply.getUnindexedBytes()));
   }
 
   /**
@@ -374,20 +347,14 @@ public final class Admin {
   }
 
   /**
-   * What is wrong in the cluster, and why; fails with UNSUPPORTED_VERSION if the broker runs an
-   * earlier release.
+   * What is wrong in the cluster, and why.
    *
    * @param about {@code group G}, {@code topic T}, {@code partition T 3}, {@code node 2} or {@code
    *     client C}: then there is exactly one answer; empty for everything
    */
   public Future<ClusterProblems> problems(String about) {
-    return requests
-        .requiring(Features.PROBLEMS, "explanations of problems")
-        .ask(
-            id -> new DescribeProblems(id, about),
-            true,
-            ProblemsDescribed.class,
-            ClusterProblems::of);
+    return requests.ask(
+        id -> new DescribeProblems(id, about), true, ProblemsDescribed.class, ClusterProblems::of);
   }
 
   /**

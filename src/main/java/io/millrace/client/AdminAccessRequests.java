@@ -12,7 +12,6 @@ import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.quota.Quota;
 import io.millrace.protocol.stream.AclEntries;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.QuotaEntries;
 import io.millrace.protocol.stream.message.AccessChanged;
 import io.millrace.protocol.stream.message.AccessDescribed;
@@ -45,33 +44,25 @@ import org.apache.avro.specific.SpecificRecord;
 
 /**
  * Sends the requests of an {@link Admin} about users, ACLs and quotas, and turns the replies into
- * its result types. They fail with UNSUPPORTED_VERSION if the broker does not know them.
+ * its result types.
  *
  * <p>Threading: any.
  */
 final class AdminAccessRequests {
   private static final int SALT_BYTES = 32;
 
-  private final AdminRequests.OfFeature requests;
-  private final AdminRequests.OfFeature logins;
-  private final AdminRequests.OfFeature newer;
-  private final AdminRequests.OfFeature tickets;
-  private final AdminRequests.OfFeature reports;
+  private final AdminRequests requests;
 
   AdminAccessRequests(AdminRequests requests) {
-    this.requests = requests.requiring(Features.ACCESS, "users and ACLs");
-    this.logins = requests.requiring(Features.GROUP_PRINCIPALS, "whoami");
-    this.newer = requests.requiring(Features.GROUP_PRINCIPALS, "groups and address ranges in ACLs");
-    this.tickets = requests.requiring(Features.ISSUE_TICKETS, "tickets for the Java client");
-    this.reports = requests.requiring(Features.MISSING_ACLS, "the missing ACLs of all nodes");
+    this.requests = requests;
   }
 
   Future<String> issueTicket(TicketRequest request) {
-    return tickets.ask(request::message, true, TicketIssued.class, TicketIssued::getTicket);
+    return requests.ask(request::message, true, TicketIssued.class, TicketIssued::getTicket);
   }
 
   Future<MissingAcls> missingAclsOfCluster() {
-    return reports.ask(
+    return requests.ask(
         ListMissingAcls::new,
         true,
         MissingAclsListed.class,
@@ -83,7 +74,7 @@ final class AdminAccessRequests {
   }
 
   Future<LoginDetails> whoami() {
-    return logins.ask(
+    return requests.ask(
         DescribeLogin::new,
         true,
         LoginDescribed.class,
@@ -153,14 +144,11 @@ final class AdminAccessRequests {
   }
 
   Future<Integer> changeAcls(Collection<Acl> acls, boolean delete) {
-    // An earlier release would store such an ACL, and match it with no client.
-    boolean isNewer = !delete && acls.stream().anyMatch(Acl::hasGroupOrRange);
-    return (isNewer ? newer : requests)
-        .ask(
-            id -> new ChangeAcls(id, acls.stream().map(AclEntries::of).toList(), delete),
-            true,
-            AccessChanged.class,
-            AccessChanged::getChanges);
+    return requests.ask(
+        id -> new ChangeAcls(id, acls.stream().map(AclEntries::of).toList(), delete),
+        true,
+        AccessChanged.class,
+        AccessChanged::getChanges);
   }
 
   private Future<Integer> change(LongFunction<SpecificRecord> message, boolean repeatable) {

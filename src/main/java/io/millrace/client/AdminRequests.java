@@ -8,7 +8,6 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.transaction.BlockingTransaction;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.DescribeSplits;
@@ -89,44 +88,6 @@ final class AdminRequests {
       nextRefusal.future().onFailure(connected::tryFail);
     }
     return connected.future().map(up -> features.contains(feature));
-  }
-
-  /**
-   * The requests of an optional feature.
-   *
-   * @param what the feature, for the error
-   */
-  OfFeature requiring(String feature, String what) {
-    return new OfFeature(feature, what);
-  }
-
-  /** Requests that fail with UNSUPPORTED_VERSION unless the broker has a feature. */
-  final class OfFeature {
-    private final String feature;
-    private final String what;
-
-    private OfFeature(String feature, String what) {
-      this.feature = feature;
-      this.what = what;
-    }
-
-    Future<Boolean> areSupported() {
-      return isSupported(feature);
-    }
-
-    /** Sends a request as {@link AdminRequests#ask} does. */
-    <A extends SpecificRecord, T> Future<T> ask(
-        LongFunction<SpecificRecord> message,
-        boolean repeatable,
-        Class<A> expected,
-        Function<A, T> read) {
-      return areSupported()
-          .compose(
-              supported ->
-                  supported
-                      ? AdminRequests.this.ask(message, repeatable, expected, read)
-                      : Future.failedFuture(ClientExceptions.unsupported(what)));
-    }
   }
 
   /** Waits for the first connection; completes and fails as {@link Admin#connected} says. */
@@ -232,17 +193,11 @@ final class AdminRequests {
   }
 
   Future<List<BlockingTransaction>> blockingTransactions(TopicName topic) {
-    return isSupported(Features.TRANSACTIONS)
-        .compose(
-            supported ->
-                supported
-                    ? ask(
-                        id -> new ListBlockingTransactions(id, topic.value()),
-                        true,
-                        BlockingTransactionsListed.class,
-                        listed ->
-                            listed.getPartitions().stream().map(AdminRequests::blocking).toList())
-                    : Future.succeededFuture(List.of()));
+    return ask(
+        id -> new ListBlockingTransactions(id, topic.value()),
+        true,
+        BlockingTransactionsListed.class,
+        listed -> listed.getPartitions().stream().map(AdminRequests::blocking).toList());
   }
 
   private static BlockingTransaction blocking(BlockedPartition blocked) {
@@ -258,32 +213,28 @@ final class AdminRequests {
 
   /** The broker stops waiting before this client does, so that it can say how far it got. */
   Future<SplitReport> split(TopicName topic, int fromPartitions, boolean dryRun, boolean force) {
-    return requiring(Features.SPLITS, "splitting topics")
-        .ask(
-            id ->
-                new SplitTopic(
-                    id, topic.value(), fromPartitions, dryRun, force, requestTimeoutMs / 4 * 3),
-            true,
-            SplitReported.class,
-            reply ->
-                new SplitReport(
-                    reply.getFinished(),
-                    reply.getNewLeaders(),
-                    reply.getUnorderedClients(),
-                    reply.getNotChecked()));
+    return ask(
+        id ->
+            new SplitTopic(
+                id, topic.value(), fromPartitions, dryRun, force, requestTimeoutMs / 4 * 3),
+        true,
+        SplitReported.class,
+        reply ->
+            new SplitReport(
+                reply.getFinished(),
+                reply.getNewLeaders(),
+                reply.getUnorderedClients(),
+                reply.getNotChecked()));
   }
 
   Future<List<ChildPartition>> childPartitions(TopicName topic) {
-    return requiring(Features.SPLIT_BOUNDARIES, "showing the boundaries of splits")
-        .ask(
-            id -> new DescribeSplits(id, topic.value()),
-            true,
-            SplitsDescribed.class,
-            reply ->
-                reply.getChildren().stream()
-                    .map(
-                        at ->
-                            new ChildPartition(at.getPartition(), at.getParent(), at.getBoundary()))
-                    .toList());
+    return ask(
+        id -> new DescribeSplits(id, topic.value()),
+        true,
+        SplitsDescribed.class,
+        reply ->
+            reply.getChildren().stream()
+                .map(at -> new ChildPartition(at.getPartition(), at.getParent(), at.getBoundary()))
+                .toList());
   }
 }

@@ -2,7 +2,6 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.ReadRegistry;
 import io.millrace.protocol.stream.message.RegisterSchema;
 import io.millrace.protocol.stream.message.RegistryReply;
@@ -38,8 +37,7 @@ import org.jspecify.annotations.Nullable;
  * queue workers of the same {@link MillraceClient} fetch the schema of a record before they deliver
  * it. While the registry does not answer, such records wait.
  *
- * <p>Threading: safe from any thread. Futures complete on the context of their caller. They fail
- * with UNSUPPORTED_VERSION if the broker runs a release before 0.8.0.
+ * <p>Threading: safe from any thread. Futures complete on the context of their caller.
  */
 public final class AsyncSchemaRegistry {
   private static final long IDLE_SECONDS = 10;
@@ -47,7 +45,7 @@ public final class AsyncSchemaRegistry {
 
   private final EventLoop loop;
   private final AdminRequests connection;
-  private final AdminRequests.OfFeature requests;
+  private final AdminRequests requests;
   private final PrefetchedSchemas schemas;
 
   /** The numbers of serdes for keys and for values, with those that are being made. */
@@ -56,7 +54,7 @@ public final class AsyncSchemaRegistry {
   AsyncSchemaRegistry(EventLoop loop, AdminRequests connection) {
     this.loop = loop;
     this.connection = connection;
-    this.requests = connection.requiring(Features.REGISTRY, "the schema registry on this port");
+    this.requests = connection;
     // Parsing a schema takes too long for an event loop. The thread ends when it is idle.
     Executor fetcher =
         new ThreadPoolExecutor(

@@ -9,6 +9,7 @@ import io.millrace.client.ChannelState.Waiting;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.Authentication;
 import io.millrace.protocol.stream.message.Error;
@@ -327,6 +328,8 @@ final class BrokerChannel {
                   + welcome.getVersion()
                   + ", this client speaks "
                   + PROTOCOL_VERSION));
+    } else if (!welcome.getFeatures().containsAll(Features.REQUIRED)) {
+      refused(ClientExceptions.olderCluster());
     } else if (login != null && !login.isDone()) {
       refused(
           new StreamException(

@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
@@ -46,13 +47,6 @@ final class ClientExceptions {
         ErrorCode.BUFFER_EXHAUSTED,
         "topic %s is missing or takes no records, and the last quarter of buffer.memory is kept for other topics: run millrace why"
             .formatted(failingTopic));
-  }
-
-  /** The broker lacks an optional feature. */
-  static StreamException unsupported(String feature) {
-    return new StreamException(
-        ErrorCode.UNSUPPORTED_VERSION,
-        "the broker runs a release without " + feature + "; upgrade it");
   }
 
   static StreamException closed(String what) {
@@ -106,5 +100,12 @@ final class ClientExceptions {
         .map(String::valueOf)
         .reduce((text, cause) -> text.contains(cause) ? text : text + "; caused by " + cause)
         .orElse("");
+  }
+
+  static StreamException olderCluster() {
+    return new StreamException(
+        ErrorCode.UNSUPPORTED_VERSION,
+        "this client needs a cluster of release %s or later, whose upgrade is finished; upgrade the cluster, or use a client of its release"
+            .formatted(Feature.OLDEST_RELEASE));
   }
 }

@@ -11,7 +11,6 @@ import io.millrace.model.RestoreRequest;
 import io.millrace.model.RestoreSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicRestoreReport;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.BackupDescribed;
@@ -51,35 +50,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The requests of an {@link Admin} that change which nodes hold the data, or restore it. They fail
- * with UNSUPPORTED_VERSION if the broker runs an earlier release.
+ * The requests of an {@link Admin} that change which nodes hold the data, or restore it.
  *
  * <p>Threading: as the admin client.
  */
 public final class ClusterAdmin {
-  private final AdminRequests.OfFeature requests;
-  private final AdminRequests.OfFeature maintenance;
-  private final AdminRequests.OfFeature plans;
-  private final AdminRequests.OfFeature counts;
-  private final AdminRequests.OfFeature restores;
-  private final AdminRequests.OfFeature claims;
-  private final AdminRequests.OfFeature backups;
-  private final AdminRequests.OfFeature outlines;
-  private final AdminRequests.OfFeature versions;
-  private final AdminRequests.OfFeature recordRestores;
+  private final AdminRequests requests;
 
   ClusterAdmin(AdminRequests requests) {
-    this.maintenance = requests.requiring(Features.MAINTENANCE, "this request");
-    this.requests = requests.requiring(Features.SAFE_OPERATIONS, "this request");
-    this.counts = requests.requiring(Features.CLIENT_COUNTS, "counts of clients");
-    this.plans = requests.requiring(Features.MOVE_PLANS, "plans of moves");
-    this.restores = requests.requiring(Features.RESTORE, "restores");
-    this.backups = requests.requiring(Features.BACKUPS, "requests about backups");
-    this.versions = requests.requiring(Features.METADATA_VERSION, "showing the metadata version");
-    this.outlines = requests.requiring(Features.OUTLINE, "outlines of the cluster");
-    this.claims = requests.requiring(Features.STORE_CLAIMS, "claims of an object store");
-    this.recordRestores =
-        requests.requiring(Features.RESTORE_RECORDS, "restores with a time or a source");
+    this.requests = requests;
   }
 
   /**
@@ -93,13 +72,13 @@ public final class ClusterAdmin {
    *     members that subscribe to the restored topics
    */
   public Future<RestoreReport> restore(boolean readOnly) {
-    return restores.ask(
+    return requests.ask(
         id -> new RestoreCluster(id, readOnly), false, Restored.class, ClusterAdmin::report);
   }
 
   /** Does what {@code restore(false)} does, even if the store's owner still runs. */
   public Future<RestoreReport> forceRestore() {
-    return claims.ask(id -> new ForceRestore(id), false, Restored.class, ClusterAdmin::report);
+    return requests.ask(id -> new ForceRestore(id), false, Restored.class, ClusterAdmin::report);
   }
 
   /**
@@ -110,7 +89,7 @@ public final class ClusterAdmin {
    *     store
    */
   public Future<Integer> claimStore(boolean force) {
-    return claims.ask(
+    return requests.ask(
         id -> new ClaimStore(id, force), false, StoreClaimed.class, StoreClaimed::getOwner);
   }
 
@@ -122,7 +101,7 @@ public final class ClusterAdmin {
    * @return fails with NOT_FOUND, TOPIC_ALREADY_EXISTS or NON_EMPTY_GROUP
    */
   public Future<RestoreReport> restoreTopic(TopicName deleted, TopicName name) {
-    return restores.ask(
+    return requests.ask(
         id -> new RestoreTopic(id, deleted.value(), name.value()),
         false,
         Restored.class,
@@ -137,20 +116,7 @@ public final class ClusterAdmin {
    * @return fails with NOT_FOUND, TOPIC_ALREADY_EXISTS, POLICY_VIOLATION or NON_EMPTY_GROUP
    */
   public Future<TopicRestoreReport> restoreTopic(RestoreRequest request) {
-    boolean needsFeature =
-        request.beforeMs().isPresent() || request.source() == RestoreSource.TRASH;
-    return recordRestores
-        .areSupported()
-        .compose(
-            supported ->
-                supported || needsFeature
-                    ? restoreRecords(request)
-                    : restoreTopic(request.topic(), request.name())
-                        .map(TopicRestoreReport::ofStore));
-  }
-
-  private Future<TopicRestoreReport> restoreRecords(RestoreRequest request) {
-    return recordRestores.ask(
+    return requests.ask(
         id ->
             new RestoreRecords(
                 id,
@@ -265,7 +231,7 @@ public final class ClusterAdmin {
 
   /** Finds the progress of drains and other moves of replicas. */
   public Future<MoveProgress> moves() {
-    return maintenance.ask(
+    return requests.ask(
         DescribeMoves::new,
         true,
         MovesDescribed.class,
@@ -293,7 +259,7 @@ public final class ClusterAdmin {
   }
 
   private Future<MovePlan> plan(MovePlan.Action action, int nodeId) {
-    return plans.ask(
+    return requests.ask(
         id -> new PlanMoves(id, action.text(), nodeId),
         true,
         MovesPlanned.class,
@@ -338,7 +304,7 @@ public final class ClusterAdmin {
    * @return the reasons not to stop it, as sentences, or none; fails with BROKER_NOT_FOUND
    */
   public Future<List<String>> objectionsToStop(int nodeId) {
-    return maintenance.ask(
+    return requests.ask(
         id -> new CheckNodeStop(id, nodeId),
         true,
         NodeStopChecked.class,
@@ -347,7 +313,7 @@ public final class ClusterAdmin {
 
   /** Counts the other clients of each node that answers, in the order of the node ids. */
   public Future<List<ClientCount>> clients() {
-    return counts.ask(
+    return requests.ask(
         id -> new CountClients(id),
         true,
         ClientsCounted.class,
@@ -368,7 +334,7 @@ public final class ClusterAdmin {
    * @return fails with POLICY_VIOLATION if the cluster writes no backups
    */
   public Future<BackupProgress> backUp(String backupId) {
-    return backups.ask(
+    return requests.ask(
         id -> new RequestBackup(id, backupId),
         true,
         BackupRequested.class,
@@ -383,13 +349,13 @@ public final class ClusterAdmin {
 
   /** Finds the time of the newest backup; -1 if none is known. */
   public Future<Long> lastBackupMs() {
-    return backups.ask(
+    return requests.ask(
         DescribeBackup::new, true, BackupDescribed.class, BackupDescribed::getBackupMs);
   }
 
   /** Finds the facts that an export needs beside the list of topics. */
   public Future<ClusterOutline> outline() {
-    return outlines.ask(
+    return requests.ask(
         DescribeOutline::new,
         true,
         OutlineDescribed.class,
@@ -404,7 +370,7 @@ public final class ClusterAdmin {
 
   /** The metadata version that upgrades raise, and {@code metadata.version.max} pins. */
   public Future<Integer> upgradeVersion() {
-    return versions.ask(
+    return requests.ask(
         DescribeMetadataVersion::new,
         true,
         MetadataVersionDescribed.class,

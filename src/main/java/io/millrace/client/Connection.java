@@ -50,7 +50,6 @@ final class Connection {
   private final ClientMetrics metrics = new ClientMetrics();
   private final RepeatedGoaways goaways = new RepeatedGoaways();
   private RoundTrips roundTrips = new RoundTrips();
-  private boolean knowsSplits;
   private long nextRequestId = 1;
   private boolean leaving; // The broker has asked to leave: answers may come, nothing is sent.
   private long leaveByNanos;
@@ -300,8 +299,7 @@ final class Connection {
       long deadlineNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs);
       pending.add(new Pending(id, null, deadlineNanos, true, reply));
     }
-    wire.writeProduce(
-        id, topic, partition, knowsSplits ? partitionCount : 0, acks, requestTimeoutMs, batch);
+    wire.writeProduce(id, topic, partition, partitionCount, acks, requestTimeoutMs, batch);
     return id;
   }
 
@@ -398,7 +396,6 @@ final class Connection {
 
   /** The handshake of a new channel is complete. */
   void onUp(Welcome welcome) {
-    knowsSplits = welcome.getFeatures().contains(Features.SPLITS);
     roundTrips = new RoundTrips();
     metrics.isConnected = true;
     moves.onConnected();

@@ -218,15 +218,7 @@ final class ConsumerStream implements Connection.Listener {
     if (subscription == null || broker == null || !connection.isReady()) {
       return;
     }
-    if (subscription.isFiltered() && !broker.getFeatures().contains(Features.FILTERS)) {
-      failSubscription(ClientExceptions.unsupported("filters and tables"));
-      return;
-    }
     boolean hasVersion = schemaVersion > 0 && subscription.isFiltered();
-    if (hasVersion && !broker.getFeatures().contains(Features.SCHEMA_VERSIONS)) {
-      failSubscription(ClientExceptions.unsupported("filters by a schema version"));
-      return;
-    }
     receiver.onNewStream();
     state.toOpening();
     String token = established && group == null ? resumeToken(receiver.positions()) : null;

@@ -4,7 +4,6 @@ import io.millrace.model.ErasureReceipt;
 import io.millrace.model.ErasureStatus;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.DescribeErasure;
 import io.millrace.protocol.stream.message.Erase;
 import io.millrace.protocol.stream.message.Erased;
@@ -19,15 +18,13 @@ import org.jspecify.annotations.Nullable;
  * erasure completes once it is committed: readers no longer get the records. {@link #status} tells
  * when their bytes are gone. After UNKNOWN_OUTCOME, erase again.
  *
- * <p>The requests fail with UNSUPPORTED_VERSION if the broker runs an earlier release.
- *
  * <p>Threading: as the admin client.
  */
 public final class ErasuresAdmin {
-  private final AdminRequests.OfFeature requests;
+  private final AdminRequests requests;
 
   ErasuresAdmin(AdminRequests requests) {
-    this.requests = requests.requiring(Features.ERASURE, "erasure");
+    this.requests = requests;
   }
 
   /**

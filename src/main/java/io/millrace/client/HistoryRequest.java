@@ -3,7 +3,6 @@ package io.millrace.client;
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.GetHistory;
 import io.millrace.protocol.stream.message.GetHistoryBetween;
 import io.millrace.protocol.stream.message.HistoryGap;
@@ -54,7 +53,6 @@ final class HistoryRequest implements Reply {
     connection.request(id -> message(id, KeyRequests.brokerTimeoutMs(leftMs)), leftMs, this);
   }
 
-  /** Brokers of earlier releases know only the message without bounds. */
   private SpecificRecord message(long id, int brokerTimeoutMs) {
     return isBounded()
         ? new GetHistoryBetween(
@@ -99,12 +97,8 @@ final class HistoryRequest implements Reply {
 
   @Override
   public @Nullable StreamException beforeSend(Welcome broker) {
-    if (isBounded() && !broker.getFeatures().contains(Features.HISTORY_BOUNDS)) {
-      return ClientExceptions.unsupported("time bounds for the history of keys");
-    }
-    return broker.getFeatures().contains(Features.KEY_HISTORY)
-        ? KeyRequests.tooLarge(query.key(), query.topic() + query.select() + query.cursor(), broker)
-        : ClientExceptions.unsupported("the history of keys");
+    return KeyRequests.tooLarge(
+        query.key(), query.topic() + query.select() + query.cursor(), broker);
   }
 
   @Override

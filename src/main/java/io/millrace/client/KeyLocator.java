@@ -4,7 +4,6 @@ import io.millrace.client.PendingRequests.Reply;
 import io.millrace.client.TopicQueues.Parked;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.PlainRecord;
@@ -99,9 +98,6 @@ final class KeyLocator implements Reply {
 
   @Override
   public @Nullable StreamException beforeSend(Welcome broker) {
-    if (!broker.getFeatures().contains(Features.LOCATE_KEYS)) {
-      return new StreamException(ErrorCode.UNSUPPORTED_VERSION);
-    }
     return roundBytes <= broker.getMaxFrameBytes()
         ? null
         : new StreamException(
@@ -119,9 +115,7 @@ final class KeyLocator implements Reply {
 
   @Override
   public void onFailure(StreamException failure) {
-    if (failure.code() == ErrorCode.UNSUPPORTED_VERSION) {
-      passOnAsUsual();
-    } else if (failure.retriable()
+    if (failure.retriable()
         || (failure.code() == ErrorCode.MESSAGE_TOO_LARGE && round.size() > 1)) {
       lastFailure = failure;
       loop.schedule(backoff.delayMs(++failures), this::endRound);

@@ -5,7 +5,6 @@ import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.ConditionFailed;
 import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.LatestReply;
@@ -49,12 +48,6 @@ final class KeyRequests {
   /** The broker gives up a little before the client does, so that its reason arrives. */
   static int brokerTimeoutMs(long leftMs) {
     return (int) Math.max(1, leftMs - leftMs / 10);
-  }
-
-  private static @Nullable StreamException unsupported(Welcome broker) {
-    return broker.getFeatures().contains(Features.KEYS)
-        ? null
-        : ClientExceptions.unsupported("latest values and conditional writes");
   }
 
   void latest(LatestQuery query, Promise<Optional<ConsumerRecord>> promise) {
@@ -110,8 +103,7 @@ final class KeyRequests {
 
     @Override
     public @Nullable StreamException beforeSend(Welcome broker) {
-      StreamException refusal = tooLarge(query.key(), query.topic() + query.select(), broker);
-      return refusal == null ? unsupported(broker) : refusal;
+      return tooLarge(query.key(), query.topic() + query.select(), broker);
     }
 
     @Override
@@ -204,10 +196,7 @@ final class KeyRequests {
 
     @Override
     public @Nullable StreamException beforeSend(Welcome broker) {
-      StreamException refusal = unsupported(broker);
-      if (refusal == null) {
-        refusal = records.tooLarge("conditional write", sizeBytes, broker);
-      }
+      StreamException refusal = records.tooLarge("conditional write", sizeBytes, broker);
       isSent = refusal == null;
       return refusal;
     }

@@ -35,17 +35,15 @@ import org.apache.avro.specific.SpecificRecord;
 
 /**
  * The requests of an {@link Admin} about links to other clusters. They fail with NOT_FOUND for an
- * unknown link, and with UNSUPPORTED_VERSION if a broker runs an earlier release.
+ * unknown link.
  *
  * <p>Threading: as the admin client.
  */
 public final class LinksAdmin {
-  private final AdminRequests.OfFeature requests;
-  private final AdminRequests.OfFeature comparisons;
+  private final AdminRequests requests;
 
   LinksAdmin(AdminRequests requests) {
-    this.requests = requests.requiring(Features.LINKS, "links");
-    this.comparisons = requests.requiring(Features.LINK_COMPARISONS, "comparisons of links");
+    this.requests = requests;
   }
 
   /** All links, ordered by name. */
@@ -63,20 +61,14 @@ public final class LinksAdmin {
   /**
    * The origin of a topic. It needs only the right to describe the topic.
    *
-   * @return empty unless the topic is a read-only mirror, also from a release without links
+   * @return empty unless the topic is a read-only mirror
    */
   public Future<Optional<MirrorOrigin>> originOf(TopicName topic) {
-    return requests
-        .areSupported()
-        .compose(
-            supported ->
-                supported
-                    ? requests.ask(
-                        id -> new DescribeMirror(id, topic.value()),
-                        true,
-                        MirrorDescribed.class,
-                        LinksAdmin::origin)
-                    : Future.succeededFuture(Optional.empty()));
+    return requests.ask(
+        id -> new DescribeMirror(id, topic.value()),
+        true,
+        MirrorDescribed.class,
+        LinksAdmin::origin);
   }
 
   private static Optional<MirrorOrigin> origin(MirrorDescribed reply) {
@@ -133,7 +125,7 @@ public final class LinksAdmin {
 
   /** Whether the broker knows {@link #compare} and {@link #promote}. */
   public Future<Boolean> canCompare() {
-    return comparisons.areSupported();
+    return requests.isSupported(Features.LINK_COMPARISONS);
   }
 
   /**
@@ -141,7 +133,7 @@ public final class LinksAdmin {
    * the result. Until it is done, ask again by its id within two minutes.
    */
   public Future<LinkComparison> compare(String name, ComparisonRequest request) {
-    return comparisons.ask(
+    return requests.ask(
         id ->
             new CompareLink(
                 id, name, request.id(), request.topics(), request.accepted(), request.records()),
@@ -161,7 +153,7 @@ public final class LinksAdmin {
       String name, Collection<String> topics, Collection<String> accepted, long timeoutMs) {
     List<String> named = List.copyOf(topics);
     List<String> differences = List.copyOf(accepted);
-    return comparisons
+    return requests
         .ask(
             id -> new PromoteLink(id, name, named, differences, timeoutMs),
             true,

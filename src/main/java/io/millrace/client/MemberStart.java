@@ -4,7 +4,6 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.StartOffset;
@@ -64,8 +63,7 @@ final class MemberStart {
       message.put("offsets", from.offsets());
       message.put("lastRecords", null);
     }
-    if (message.getStart().equals("offsets")
-        && broker.getFeatures().contains(Features.START_RULE)) {
+    if (message.getStart().equals("offsets")) {
       List<ResumeToken.Position> known = new ArrayList<>();
       for (StartOffset each : message.getOffsets()) {
         TopicPartition partition = TopicPartition.of(each.getTopic(), each.getPartition());

@@ -4,7 +4,6 @@ import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.ConditionFailed;
 import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.protocol.stream.message.ProducedWithId;
@@ -133,10 +132,7 @@ final class MessageSender {
 
     @Override
     public @Nullable StreamException beforeSend(Welcome broker) {
-      StreamException refusal =
-          broker.getFeatures().contains(Features.MESSAGE_IDS)
-              ? records.tooLarge("message", sizeBytes, broker)
-              : ClientExceptions.unsupported("message ids");
+      StreamException refusal = records.tooLarge("message", sizeBytes, broker);
       isSent = refusal == null;
       return refusal;
     }

@@ -20,19 +20,15 @@ import java.util.Map;
 /**
  * The requests of an {@link Admin} that estimate what a change would delete, and change nothing.
  * Each lists the topics that would lose something. They fail with POLICY_VIOLATION for a protected
- * topic, and with UNSUPPORTED_VERSION if the broker runs an earlier release.
+ * topic.
  *
  * <p>Threading: as the admin client.
  */
 public final class PreviewsAdmin {
-  private final AdminRequests.OfFeature requests;
-  private final AdminRequests.OfFeature undo;
-  private final AdminRequests.OfFeature forecasts;
+  private final AdminRequests requests;
 
   PreviewsAdmin(AdminRequests requests) {
-    this.forecasts = requests.requiring(Features.DELETION_FORECASTS, "forecasts of deletions");
-    this.undo = requests.requiring(Features.UNDO_CHECKS, "checks of the trash");
-    this.requests = requests.requiring(Features.PREVIEWS, "previews of deletions");
+    this.requests = requests;
   }
 
   /**
@@ -57,7 +53,7 @@ public final class PreviewsAdmin {
    * Finds the reasons why a deletion from a topic could not be undone from the trash, as sentences.
    */
   public Future<List<String>> undoWarnings(TopicName topic) {
-    return undo.ask(
+    return requests.ask(
         id -> new CheckUndo(id, topic.value()),
         true,
         UndoChecked.class,
@@ -76,12 +72,12 @@ public final class PreviewsAdmin {
   }
 
   private Future<List<DeletionPreview>> ofSettings(String topic, Map<String, String> changes) {
-    return forecasts
-        .areSupported()
+    return requests
+        .isSupported(Features.DELETION_FORECASTS)
         .compose(
             supported ->
                 supported
-                    ? forecasts.ask(
+                    ? requests.ask(
                         id -> new ForecastDeletions(id, topic, changes),
                         true,
                         DeletionsForecast.class,

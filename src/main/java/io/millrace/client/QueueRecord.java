@@ -103,7 +103,6 @@ public final class QueueRecord {
 
   /**
    * Has it delivered again after this delay, and uses no attempt: for a rate limit or an outage.
-   * Until all brokers are upgraded to a release that has this, it is a release.
    *
    * @throws IllegalArgumentException if the delay is negative, or above ten years
    */

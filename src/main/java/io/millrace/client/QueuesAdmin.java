@@ -4,7 +4,6 @@ import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.QueueDescription;
 import io.millrace.model.share.QueuePartition;
 import io.millrace.model.share.QueueRange;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.QueueEntries;
 import io.millrace.protocol.stream.message.AlterQueue;
 import io.millrace.protocol.stream.message.DescribeQueue;
@@ -23,34 +22,24 @@ import org.apache.avro.specific.SpecificRecord;
 
 /**
  * The requests of an {@link Admin} about queues. They fail with GROUP_ID_NOT_FOUND for a name that
- * is no queue's, and with UNSUPPORTED_VERSION if a broker runs an earlier release. A queue is reset
- * and deleted like any other group.
+ * is no queue's. A queue is reset and deleted like any other group.
  *
  * <p>Threading: as the admin client.
  */
 public final class QueuesAdmin {
-  private final AdminRequests.OfFeature requests;
-  private final AdminRequests.OfFeature ofDeadLetters;
+  private final AdminRequests requests;
   private final AdminGroupRequests groups;
 
   QueuesAdmin(AdminRequests requests, AdminGroupRequests groups) {
-    this.requests = requests.requiring(Features.QUEUE_ADMIN, "queues");
-    this.ofDeadLetters =
-        requests.requiring(Features.DEAD_LETTERS, "the redelivery of dead letters");
+    this.requests = requests;
     this.groups = groups;
   }
 
   /** The names of all queues, in order. */
   public Future<List<String>> list() {
-    return requests
-        .areSupported()
-        .compose(
-            supported ->
-                supported
-                    ? groups
-                        .list(List.of(), List.of("share"))
-                        .map(all -> all.stream().map(GroupListing::group).toList())
-                    : Future.succeededFuture(List.of()));
+    return groups
+        .list(List.of(), List.of("share"))
+        .map(all -> all.stream().map(GroupListing::group).toList());
   }
 
   public Future<QueueDescription> describe(String group) {
@@ -135,7 +124,7 @@ public final class QueuesAdmin {
       int maxRecords,
       int deliveryCount,
       long claim) {
-    return ofDeadLetters.ask(
+    return requests.ask(
         id ->
             new HandleDeadLetters(
                 id,

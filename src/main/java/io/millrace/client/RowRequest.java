@@ -3,7 +3,6 @@ package io.millrace.client;
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.ListRows;
 import io.millrace.protocol.stream.message.RowsListed;
 import io.millrace.protocol.stream.message.TableRow;
@@ -60,10 +59,8 @@ final class RowRequest implements Reply {
 
   @Override
   public @Nullable StreamException beforeSend(Welcome broker) {
-    return broker.getFeatures().contains(Features.ROWS)
-        ? KeyRequests.tooLarge(
-            query.prefix(), query.topic() + query.select() + query.cursor(), broker)
-        : ClientExceptions.unsupported("lists of rows");
+    return KeyRequests.tooLarge(
+        query.prefix(), query.topic() + query.select() + query.cursor(), broker);
   }
 
   @Override

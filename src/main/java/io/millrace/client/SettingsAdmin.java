@@ -3,7 +3,6 @@ package io.millrace.client;
 import io.millrace.model.config.SettingScope;
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingsReport;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AlterSettings;
 import io.millrace.protocol.stream.message.DescribeSettings;
 import io.millrace.protocol.stream.message.SettingDescription;
@@ -17,7 +16,6 @@ import java.util.Map;
 
 /**
  * The requests of an {@link Admin} about broker settings, which take their names here or in Kafka.
- * They fail with UNSUPPORTED_VERSION if the broker runs an earlier release.
  *
  * <p>Threading: as the admin client.
  */
@@ -25,10 +23,10 @@ public final class SettingsAdmin {
   /** In place of a node's id: the whole cluster. */
   public static final int CLUSTER = -1;
 
-  private final AdminRequests.OfFeature requests;
+  private final AdminRequests requests;
 
   SettingsAdmin(AdminRequests requests) {
-    this.requests = requests.requiring(Features.SETTINGS, "settings that change while it runs");
+    this.requests = requests;
   }
 
   /**
@@ -58,8 +56,7 @@ public final class SettingsAdmin {
    * @param changes values as users write them; an empty text removes one
    * @param validateOnly checks everything and changes nothing
    * @return the number of values that change, once the running nodes follow them; fails with
-   *     INVALID_CONFIG and the reason, BROKER_NOT_FOUND, or UNSUPPORTED_VERSION while some node
-   *     runs an earlier release
+   *     INVALID_CONFIG and the reason, or BROKER_NOT_FOUND
    */
   public Future<Integer> alter(int nodeId, Map<String, String> changes, boolean validateOnly) {
     Map<String, String> asked = Map.copyOf(changes);

@@ -57,9 +57,7 @@ record StartFields(
       SettingValues settings,
       Welcome broker,
       CreditWindow.Grant credit) {
-    boolean isNearest =
-        !settings.isGiven(ConsumerSettings.AUTO_OFFSET_RESET)
-            && broker.getFeatures().contains(Features.START_RULE);
+    boolean isNearest = !settings.isGiven(ConsumerSettings.AUTO_OFFSET_RESET);
     return Subscribe.newBuilder()
         .setStreamId(streamId)
         .setTopics(wanted.topics())

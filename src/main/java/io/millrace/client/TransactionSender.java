@@ -4,7 +4,6 @@ import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.TransactionProduced;
 import io.millrace.protocol.stream.message.Welcome;
@@ -134,9 +133,7 @@ final class TransactionSender {
       return;
     }
     StreamException tooLarge = next.transaction.tooLarge("transaction", next.sizeBytes, welcome);
-    if (!welcome.getFeatures().contains(Features.TRANSACTIONS)) {
-      fail(next, new StreamException(ErrorCode.UNSUPPORTED_VERSION, "the broker is too old"));
-    } else if (tooLarge != null) {
+    if (tooLarge != null) {
       fail(next, tooLarge);
     } else if (lastCommitId == null || unclearCommitId != null) {
       ask(next, this::beginning, reply -> onLastCommitId(reply.getLastCommitId()));

@@ -2,7 +2,6 @@ package io.millrace.client;
 
 import io.millrace.model.TopicName;
 import io.millrace.model.TrashListing;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.ListTrash;
 import io.millrace.protocol.stream.message.PurgeTrash;
 import io.millrace.protocol.stream.message.SetAsideFolder;
@@ -13,16 +12,15 @@ import java.util.function.LongFunction;
 import org.apache.avro.specific.SpecificRecord;
 
 /**
- * The requests of an {@link Admin} about the removed records that the nodes still keep. They fail
- * with UNSUPPORTED_VERSION if the broker runs an earlier release.
+ * The requests of an {@link Admin} about the removed records that the nodes still keep.
  *
  * <p>Threading: as the admin client.
  */
 public final class TrashAdmin {
-  private final AdminRequests.OfFeature requests;
+  private final AdminRequests requests;
 
   TrashAdmin(AdminRequests requests) {
-    this.requests = requests.requiring(Features.TRASH, "the trash");
+    this.requests = requests;
   }
 
   /** The entries of all topics that the user may describe. */

@@ -192,15 +192,10 @@ final class WorkerAcknowledgements {
     }
   }
 
-  /** A broker of an older release takes neither reasons nor returns. */
   private void requestByReason(List<Entry> entries) {
-    boolean isOlder = !stream.canReturn();
     Map<String, List<Entry>> byReason = new TreeMap<>();
     for (Entry each : entries) {
-      if (isOlder && each.type.equals(RETURN)) {
-        each.type = RELEASE;
-      }
-      byReason.computeIfAbsent(isOlder ? "" : each.reason, first -> new ArrayList<>()).add(each);
+      byReason.computeIfAbsent(each.reason, first -> new ArrayList<>()).add(each);
     }
     byReason.forEach(
         (reason, some) ->

@@ -1,7 +1,6 @@
 package io.millrace.client;
 
 import io.millrace.protocol.stream.DecodeLimits;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.LastDelivery;
 import io.millrace.protocol.stream.message.LostStream;
 import io.millrace.protocol.stream.message.QueueRecords;
@@ -28,12 +27,8 @@ final class WorkerReceipts {
   private @Nullable String token;
   private long messages;
 
-  /**
-   * Begins the next stream, and returns the message that opens it.
-   *
-   * @param features the broker's
-   */
-  SpecificRecord open(SubscribeQueue plain, List<String> features) {
+  /** Begins the next stream, and returns the message that opens it. */
+  SpecificRecord open(SubscribeQueue plain) {
     if (token != null) {
       lost.add(new LostStream(token, List.copyOf(received.values())));
     }
@@ -42,18 +37,16 @@ final class WorkerReceipts {
     }
     received.clear();
     messages = 0;
-    token = features.contains(Features.LOST_STREAMS) ? UUID.randomUUID().toString() : null;
-    return token == null
-        ? plain
-        : new SubscribeWorker(
-            plain.getStreamId(),
-            plain.getGroup(),
-            plain.getTopics(),
-            plain.getFromEarliest(),
-            plain.getCreditRecords(),
-            plain.getCreditBytes(),
-            token,
-            List.copyOf(lost));
+    token = UUID.randomUUID().toString();
+    return new SubscribeWorker(
+        plain.getStreamId(),
+        plain.getGroup(),
+        plain.getTopics(),
+        plain.getFromEarliest(),
+        plain.getCreditRecords(),
+        plain.getCreditBytes(),
+        token,
+        List.copyOf(lost));
   }
 
   /** Forgets a stream that did not open, and so has locked nothing. */

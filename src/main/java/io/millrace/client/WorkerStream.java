@@ -154,12 +154,6 @@ final class WorkerStream implements Connection.Listener {
     return isRequested && connection.isReady();
   }
 
-  /** Whether the broker takes records back without counting an attempt. */
-  boolean canReturn() {
-    Welcome welcome = connection.channel().welcome();
-    return welcome != null && welcome.getFeatures().contains(Features.QUEUE_ATTEMPTS);
-  }
-
   @Override
   public List<String> features() {
     List<String> features = new ArrayList<>();
@@ -218,19 +212,11 @@ final class WorkerStream implements Connection.Listener {
   }
 
   private void open() {
-    Welcome welcome = connection.channel().welcome();
     Taker told = taker;
-    if (told == null || welcome == null) {
+    if (told == null || connection.channel().welcome() == null) {
       return;
     }
     reconnectTimeout.end();
-    if (!welcome.getFeatures().contains(Features.QUEUES)) {
-      giveUp(
-          new StreamException(
-              ErrorCode.UNSUPPORTED_VERSION,
-              "the cluster has no queues: upgrade all of its brokers"));
-      return;
-    }
     streamId++;
     isRequested = true;
     carriedOver = locks.carryOver();
@@ -244,7 +230,7 @@ final class WorkerStream implements Connection.Listener {
             isFromEarliest(),
             (long) creditRecords,
             told.creditBytes(settings.get(QueueWorkerSettings.FETCH_MAX_BYTES)));
-    connection.send(receipts.open(subscribe, welcome.getFeatures()));
+    connection.send(receipts.open(subscribe));
     acknowledgements.onNewStream();
   }
 
@@ -286,7 +272,7 @@ final class WorkerStream implements Connection.Listener {
     updateCredit();
     if (!isStuck()) {
       locks.keepWaiting();
-    } else if (canReturn()) {
+    } else if (connection.channel().welcome() != null) {
       locks.returnWaiting();
     }
     locks.onTick(takesAcknowledgements());
@@ -484,7 +470,7 @@ final class WorkerStream implements Connection.Listener {
     }
     acknowledgements.send();
     isLeaving = true;
-    boolean returnsRest = canReturn() && !acknowledgements.hasLostOutcome();
+    boolean returnsRest = !acknowledgements.hasLostOutcome();
     connection.send(returnsRest ? new LeaveQueue(streamId) : new Unsubscribe(streamId));
     if (!isOpen) {
       end();

@@ -1,6 +1,6 @@
 /** The connection of a client, which is made again whenever it ends. It carries the client's requests and streams, under its ticket. */
 import { Addresses } from './addresses.js';
-import { MillraceError, unsupported } from './errors.js';
+import { MillraceError } from './errors.js';
 import { sendTicket } from './login.js';
 import { Moves } from './moves.js';
 import { Requests, backoffDelayMs, sizeOf, tooLarge, useSchemaVersion } from './requests.js';
@@ -20,8 +20,8 @@ const CROWD_STAGGER_MS = 6_000;
  */
 const AFTER_PAGEHIDE = Object.entries({ visibilitychange: { capture: false }, freeze: { capture: true }, pageshow: { capture: false } });
 
-/** @type {(welcome: Message | null) => boolean} */
-const storesDisconnects = (welcome) => welcome?.features.includes('storedDisconnects');
+/** The features that tell a cluster of 0.10.0 or later, which has all the earlier ones too. */
+const REQUIRED_FEATURES = ['startRule', 'storedDisconnects'];
 
 /**
  * @typedef {Record<string, any>} Message
@@ -99,9 +99,6 @@ export class Connection {
   /** @type {string | null} The latest ticket or token. */
   #ticket = null;
 
-  /** False if the last welcome came from a cluster that does not store its disconnects. A restarted node would let a banned user in with that ticket. */
-  #mayReuseTicket = true;
-
   /** @type {{welcome?: Welcome} | null} A renewal that is under way. If it changes the permissions, it keeps the welcome, so that nothing is sent meanwhile. */
   #renewal = null;
 
@@ -174,8 +171,7 @@ export class Connection {
       send,
       has,
       open: (message) => {
-        if (schemaVersion && !has('schemaVersions')) return void owner.end(unsupported('schemaVersions'));
-        const error = isDecoded && !has('recordSchemas') ? unsupported('recordSchemas') : this.#welcomed && tooLarge(sizeOf({ ...message, streamId }), this.#welcomed);
+        const error = this.#welcomed && tooLarge(sizeOf({ ...message, streamId }), this.#welcomed);
         if (error) return void owner.end(error);
         if (schemaVersion) send(useSchemaVersion(owner.schemaVersion ?? schemaVersion));
         if (isDecoded) send({ type: 'decodeStream' });
@@ -272,7 +268,7 @@ export class Connection {
     if (!this.#WebSocket) {
       return void this.end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
     }
-    const isReused = this.#options.reuseTicket && this.#mayReuseTicket && this.#tickets?.isValid;
+    const isReused = this.#options.reuseTicket && this.#tickets?.isValid;
     try {
       if (this.#tickets && !isReused) this.#useTicket(await this.#tickets.fetch());
     } catch (error) {
@@ -287,9 +283,9 @@ export class Connection {
       isSparing: this.#failures > 1,
       endsAtRefusal: !this.#wasConnected,
       onFound: (socket) => {
-        if (!isReused || storesDisconnects(socket.welcome)) return void this.#use(socket);
+        if (REQUIRED_FEATURES.every((feature) => socket.welcome?.features.includes(feature))) return void this.#use(socket);
         socket.close();
-        this.#connectWithNewTicket();
+        this.end(new MillraceError('UNSUPPORTED_VERSION', 'this client needs a cluster of release 0.10.0 or later, whose upgrade is finished; upgrade the cluster, or use a client of its release'));
       },
       onFailed: (error, code) => (isReused && (code === EXPIRED || code === LOGIN_REFUSED) ? this.#connectWithNewTicket() : this.#disconnected(error, code)),
     });
@@ -412,7 +408,6 @@ export class Connection {
    */
   #onWelcome(socket, welcome) {
     this.#welcomed = welcome;
-    this.#mayReuseTicket = storesDisconnects(welcome);
     this.#failures = 0;
     for (const stream of this.#streams.values()) stream.open();
     this.requests.onWelcome(welcome);

@@ -82,7 +82,7 @@ export class GroupMember {
     const known = [...new Map(/** @type {[string, Message][]} */ (ids)).values()].filter(({ topicId }) => topicId);
     return {
       ...(isMoving && { start: 'offsets', offsets, lastRecords: null }),
-      ...(offsets && stream.has('startRule') && { resumeToken: toCursor(stream.clusterId(), known) }),
+      ...(offsets && { resumeToken: toCursor(stream.clusterId(), known) }),
       ...(this.#memberId && { memberId: this.#memberId, memberEpoch: this.#memberEpoch }),
     };
   }

@@ -156,7 +156,7 @@ export interface Options {
   ticket?: string | (() => string | Promise<string>);
   /**
    * Reconnects with the present ticket or token while it is valid, so that a failover needs no call of its function. If the broker refuses it, the
-   * function is called. It has no effect while the cluster has nodes of release 0.8.0 or earlier.
+   * function is called.
    */
   reuseTicket?: boolean;
   /** In place of a ticket: a token of an OAuth server that the broker trusts, or a function that gets one. */
@@ -393,7 +393,7 @@ export interface QueueRecord extends ReceivedRecord {
   accept(): Promise<void>;
   /** Has it delivered again, after this delay or else the group's backoff, unless this was its last attempt: then its dead letter has the reason. */
   release(delayMs?: number, reason?: unknown): Promise<void>;
-  /** Has it delivered again after this delay, and uses no attempt. Until all brokers are upgraded to a release that has this, it is a release. */
+  /** Has it delivered again after this delay, and uses no attempt. */
   postpone(delayMs: number): Promise<void>;
   /** Makes it a dead letter, with the first 1,000 characters of the reason: a text or an error. */
   reject(reason?: unknown): Promise<void>;

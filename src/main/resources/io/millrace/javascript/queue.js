@@ -148,7 +148,6 @@ export class QueueStream {
 
   open() {
     clearTimeout(this.#retry);
-    if (!this.#stream.has('queues')) return void this.end(new MillraceError('UNSUPPORTED_VERSION', 'the cluster has no queues: upgrade all of its brokers'));
     for (const lock of [...this.#given].filter(isNeeded)) {
       this.#carriedOver++;
       this.#keep(lock).then(() => {
@@ -157,7 +156,7 @@ export class QueueStream {
       });
     }
     this.#credit = this.#wantedCredit();
-    this.#stream.open({ ...this.#receipts.open(this.#stream.has('lostStreams')), ...this.#options, creditRecords: this.#credit });
+    this.#stream.open({ ...this.#receipts.open(), ...this.#options, creditRecords: this.#credit });
     this.#isRequested = true;
     this.#hasLostOutcome = false;
     this.#stream.resume();
@@ -364,9 +363,9 @@ export class QueueStream {
     this.#add({ ...lock.delivery, type, delayMs: type === 'return' ? 0 : undefined }).catch(() => {});
   }
 
-  /** Leaves the waiting records to other workers, unless the server would count an attempt for that. */
+  /** Leaves the waiting records to other workers. */
   returnSurplus() {
-    if (this.#stream.has('queueAttempts')) this.#returnWaiting();
+    if (this.#isRequested) this.#returnWaiting();
   }
 
   #returnWaiting() {
@@ -401,7 +400,6 @@ export class QueueStream {
     const { reason } = sent[0];
     const isReturn = items[0].type === 'return';
     const message = reason ? { type: 'acknowledgeFailure', items, reason } : { type: 'acknowledge', items };
-    const older = { type: 'acknowledge', items: isReturn ? items.map((item) => ({ ...item, type: 'release' })) : items, reason: undefined };
     const lostBefore = this.#lostConnections;
     this.#unanswered++;
     try {
@@ -409,7 +407,6 @@ export class QueueStream {
       const { refused } = await this.#stream.request(message, {
         isIdempotent: !isReturn,
         isReady: () => this.#isRequested || this.hasLeft,
-        adapt: (features) => (features.includes('queueAttempts') ? null : older),
       });
       for (const { item, resolve, reject } of sent) {
         const refusal = refused.find((range) => isAlike(isReturn ? { ...range, type: 'return' } : range, item) && BigInt(range.first) <= item.first && item.first <= BigInt(range.last));
@@ -466,7 +463,7 @@ export class QueueStream {
     this.hasLeft = true;
     this.#isOpen = false;
     clearTimeout(this.#retry);
-    if (this.#isRequested && !this.#given.size) this.#stream.send({ type: this.#stream.has('queueAttempts') && !this.#hasLostOutcome ? 'leaveQueue' : 'unsubscribe' });
+    if (this.#isRequested && !this.#given.size) this.#stream.send({ type: this.#hasLostOutcome ? 'unsubscribe' : 'leaveQueue' });
     this.#stream.forget();
     this.#stream.resume();
     this.onChange();

@@ -1,7 +1,7 @@
 /** The stream of a subscription: its records, its credit, and its continuation on the next connection. */
 import { committedPositions } from './arguments.js';
 import { toErasure } from './erasure.js';
-import { MillraceError, unsupported } from './errors.js';
+import { MillraceError } from './errors.js';
 import { gapLogger } from './gaps.js';
 import { toCursor } from './history.js';
 import { savable } from './json.js';
@@ -158,7 +158,6 @@ export class Reader {
     clearTimeout(this.#retry);
     const { where, select, start, ...rest } = this.#options;
     const isFiltered = where != null || select != null || start === 'table';
-    if (isFiltered && !this.#stream.has('filters')) return void this.end(unsupported('filters'));
     const message = isFiltered ? { type: 'subscribeFiltered', ...this.#options } : { type: 'subscribe', start, ...rest };
     // A table that skipped to the end would have to begin afresh each time.
     if (this.#table && ['skip', 'latest'].includes(rest.onSlow)) Object.assign(message, { onSlow: this.#stream.has('latestRows') ? 'latest' : 'wait' });

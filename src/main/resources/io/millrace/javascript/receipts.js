@@ -13,15 +13,12 @@ export class WorkerReceipts {
   #token = '';
   #messages = 0;
 
-  /**
-   * Begins the next stream, and returns the type of its subscription with the fields of that type.
-   * @param {boolean} isSupported whether the server knows subscribeWorker
-   */
-  open(isSupported) {
+  /** Begins the next stream, and returns the type of its subscription with the fields of that type. */
+  open() {
     if (this.#token) this.#lost = [...this.#lost, { token: this.#token, received: [...this.#received.values()] }].slice(-MAX_LOST_STREAMS);
     this.#received.clear();
     this.#messages = 0;
-    this.#token = isSupported && globalThis.crypto ? randomId() : '';
+    this.#token = globalThis.crypto ? randomId() : '';
     return this.#token ? { type: 'subscribeWorker', token: this.#token, lost: this.#lost } : { type: 'subscribeQueue' };
   }
 

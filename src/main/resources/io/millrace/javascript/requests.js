@@ -1,6 +1,6 @@
 /** The requests of a client that wait for a connection or a reply, with their limits on memory and time. */
 import { toJson } from './arguments.js';
-import { MillraceError, requireGlobals, unsupported } from './errors.js';
+import { MillraceError, requireGlobals } from './errors.js';
 
 const RESEND_MS = 100;
 
@@ -14,31 +14,23 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 /** The most entries that the server takes in all lists of one message together. */
 const MAX_ITEMS = 65_536;
 
-/** @typedef {Parameters<typeof unsupported>[0]} Feature */
-
 /**
  * The kinds of requests. One that changes nothing is sent again on the next connection. An idempotent one is also sent again after a retriable error.
- * @type {Record<string, {changes?: string, isIdempotent?: boolean, hasTimeout?: boolean, feature?: Feature, versionFeature?: Feature}>}
+ * @type {Record<string, {changes?: string, isIdempotent?: boolean, hasTimeout?: boolean, isRepeatedBySender?: boolean}>}
  */
 const REQUESTS = {
   produceRecords: { changes: 'the records', hasTimeout: true },
-  placeRecords: { isIdempotent: true, feature: 'produceOnce' },
-  produceOnce: { changes: 'the records', isIdempotent: true, feature: 'produceOnce' },
-  produceBatches: { changes: 'the records', feature: 'produceBatches' },
-  produceIf: { changes: 'the records', hasTimeout: true, feature: 'keys' },
-  produceWithId: { changes: 'the records', hasTimeout: true, isIdempotent: true, feature: 'messageIds' },
+  placeRecords: { isIdempotent: true },
+  produceOnce: { changes: 'the records', isIdempotent: true },
+  produceBatches: { changes: 'the records', isRepeatedBySender: true },
+  produceIf: { changes: 'the records', hasTimeout: true },
+  produceWithId: { changes: 'the records', hasTimeout: true, isIdempotent: true },
   produceTransaction: { changes: 'the transaction', isIdempotent: true },
   acknowledge: { changes: 'the acknowledgement', isIdempotent: true },
   acknowledgeFailure: { changes: 'the acknowledgement', isIdempotent: true },
-  getHistory: { feature: 'keyHistory' },
-  getHistoryBetween: { feature: 'historyBounds' },
-  erase: { changes: 'the erasure', feature: 'erasure' },
-  describeErasure: { feature: 'erasure' },
-  setPresence: { isIdempotent: true, feature: 'presence' },
-  listRows: { feature: 'rows' },
-  getLatest: { feature: 'keys' },
-  getLatestDecoded: { feature: 'recordSchemas' },
-  encodeRecords: { isIdempotent: true, feature: 'recordSchemas', versionFeature: 'writerVersions' },
+  erase: { changes: 'the erasure' },
+  setPresence: { isIdempotent: true },
+  encodeRecords: { isIdempotent: true },
 };
 
 /**
@@ -52,7 +44,6 @@ const REQUESTS = {
  * @property {boolean} [isInDoubt] true if it repeats a request that may have had its effect
  * @property {number | 'latest'} [schemaVersion] as which a lookup reads values, or encodeRecords writes them
  * @property {() => boolean} [isReady] whether the server has its stream; if not, it waits for resume
- * @property {(features: string[]) => Message | null} [adapt] the members that differ for a server with these features
  *
  * @typedef {object} Pending
  * @property {string} requestId
@@ -222,21 +213,17 @@ export class Requests {
     for (const request of this.#pending.values()) if (!request.isUnanswered) this.#post(request);
   }
 
-  /**
-   * Whether there is a connection to a server with this feature.
-   * @param {string} feature
-   */
-  isOffered(feature) {
-    return this.#welcome?.features.includes(feature) ?? false;
+  get isConnected() {
+    return this.#welcome !== null;
   }
 
   get isIdle() {
     return this.#pending.size === 0;
   }
 
-  /** Whether no write would end with an unknown outcome if the connection were lost now. The sender itself repeats produceBatches. */
+  /** Whether no write would end with an unknown outcome if the connection were lost now. */
   get canRepeat() {
-    return [...this.#pending.values()].every(({ kind }) => !kind.changes || kind.isIdempotent || kind.feature === 'produceBatches');
+    return [...this.#pending.values()].every(({ kind }) => !kind.changes || kind.isIdempotent || kind.isRepeatedBySender);
   }
 
   /** Sends the requests that have waited for their stream. */
@@ -327,13 +314,11 @@ export class Requests {
     request.expiry = setTimeout(() => this.#expire(request), Math.min(Math.ceil(leftMs), MAX_TIMER_MS));
     if (!welcome || request.kind.isReady?.() === false) return;
     const { schemaVersion } = request.kind;
-    const feature = schemaVersion ? request.kind.versionFeature ?? 'schemaVersions' : request.kind.feature;
-    const error = feature && !welcome.features.includes(feature) ? unsupported(feature) : tooLarge(request.size, welcome);
+    const error = tooLarge(request.size, welcome);
     if (error) return this.#fail(request, error);
     request.isUnanswered = true;
     if (schemaVersion) this.#write(toJson({ ...useSchemaVersion(schemaVersion), requestId: request.requestId }));
-    const adapted = request.kind.adapt?.(welcome.features);
-    this.#write(adapted ? toJson({ ...JSON.parse(request.text), ...adapted }) : timed(request, leftMs, welcome));
+    this.#write(timed(request, leftMs, welcome));
   }
 
   /** @param {Pending} request */

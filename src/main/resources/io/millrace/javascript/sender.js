@@ -193,8 +193,7 @@ export class Sender {
     try {
       partitions = await this.#place(records, sends[0]);
     } catch (/** @type {any} */ error) {
-      if (error.name === 'UNSUPPORTED_VERSION') await this.#sendAsTheyAre(sends);
-      else if (sends.length === 1) sends[0].error = error;
+      if (sends.length === 1) sends[0].error = error;
       else for (const send of sends) await this.#sendOnce([send]); // One send's mistake fails no other.
       return;
     }
@@ -214,7 +213,7 @@ export class Sender {
    * @returns {Promise<boolean>} false if nothing is written, and the sends have to go in another way
    */
   async #writeTogether(sends, byPartition, isPredicted) {
-    if (!this.#requests.isOffered('produceBatches') || sends.some((send) => send.error)) return false;
+    if (!this.#requests.isConnected || sends.some((send) => send.error)) return false;
     const batches = [];
     for (const [partition, own] of byPartition) {
       if (own.length > 1 || !this.#producers.prepare(partition)) return false;
@@ -281,7 +280,6 @@ export class Sender {
       this.#producers.forget(partition);
       if (error.name === 'STALE_PARTITION_COUNT') return this.#placeLater(partition, entries);
       if (producersLeft && error.name === 'PRODUCER_FENCED') return this.#write(partition, entries, producersLeft - 1);
-      if (producersLeft && error.name === 'UNSUPPORTED_VERSION') return this.#write(partition, entries, 0);
       for (const send of sends) {
         if (error.name === 'UNKNOWN_OUTCOME') send.error = error;
         else if (sends.length === 1 || !producersLeft) send.error ??= error;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.Goaway;
@@ -41,7 +42,7 @@ class ConnectionTest {
   }
 
   private static Welcome welcome(int version) {
-    return new Welcome(version, "cluster", 0, "test", 1_000, List.of());
+    return new Welcome(version, "cluster", 0, "test", 1_000, Features.REQUIRED);
   }
 
   private static GetMetadata question(long id) {
@@ -261,6 +262,21 @@ class ConnectionTest {
     opener.wire.says(
         new Error(
             null, null, ErrorCode.UNSUPPORTED_VERSION.id(), "UNSUPPORTED_VERSION", false, "old"));
+
+    // then
+    assertThat(events).containsExactly("a failed UNSUPPORTED_VERSION");
+  }
+
+  @Test
+  void shouldRefuseAClusterOfAnOlderRelease() {
+    // given
+    Connection connection = connection(Map.of());
+    connection.request(ConnectionTest::question, 10_000, reply("a"));
+    opener.accept();
+
+    // when
+    opener.wire.says(
+        new Welcome(1, "cluster", 0, "0.9.0", 1_000, List.of(Features.STORED_DISCONNECTS)));
 
     // then
     assertThat(events).containsExactly("a failed UNSUPPORTED_VERSION");

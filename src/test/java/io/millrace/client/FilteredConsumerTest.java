@@ -237,19 +237,6 @@ class FilteredConsumerTest {
   }
 
   @Test
-  void shouldSendNoFilterToABrokerWithoutFilters() {
-    // given
-    broker.features = List.of();
-
-    // when
-    Future<Void> subscribed = done(consumer().subscribe(LATE));
-
-    // then
-    assertThat(subscribed.cause()).hasMessageContaining("without filters");
-    assertThat(broker.received()).isEmpty();
-  }
-
-  @Test
   void shouldResumeATableAndBeginItAfreshAfterAGap() {
     // given
     Consumer consumer = consumer().tableListener(listener);

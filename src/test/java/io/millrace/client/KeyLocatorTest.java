@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.MetadataReply;
@@ -49,7 +48,6 @@ class KeyLocatorTest {
   @Test
   void shouldAskAgainUntilTheTimeIsUpAndThenNameTheReason() {
     // given
-    broker.features = List.of(Features.LOCATE_KEYS);
     Future<?> sent = producer.send(ProducerRecord.ofText("users", "ann", null));
     Future<?> flushed = producer.flush();
 
@@ -65,18 +63,5 @@ class KeyLocatorTest {
     assertThat(((StreamException) sent.cause()).code()).isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
     assertThat(flushed.succeeded()).isTrue();
     assertThat(producer.bufferedBytes()).isZero();
-  }
-
-  @Test
-  void shouldGoOnToBatchesWithAnOlderBroker() {
-    // when
-    producer.sendAndForget(ProducerRecord.ofText("users", "ann", null));
-    loop.runFor(100);
-
-    // then
-    assertThat(broker.received(LocateKeys.class)).isEmpty();
-    assertThat(producer.bufferedBytes())
-        .as("the memory of a batch")
-        .isEqualTo(ArrayPool.sizeFor(1));
   }
 }

@@ -74,22 +74,6 @@ class KeyRequestsTest {
   }
 
   @Test
-  void shouldSendNothingThatTheBrokerDoesNotKnow() {
-    // given
-    broker.features = List.of();
-
-    // when
-    List<Future<?>> requests = List.of(pay("paid"), producer.latest("orders", "17"));
-    loop.runFor(10);
-
-    // then
-    assertThat(requests)
-        .extracting(KeyRequestsTest::code)
-        .containsOnly(ErrorCode.UNSUPPORTED_VERSION);
-    assertThat(broker.received()).isEmpty();
-  }
-
-  @Test
   void shouldSendNothingThatWouldCloseTheConnection() {
     // when
     Future<SendOutcome> write = pay("x".repeat(1 << 20));

@@ -29,7 +29,8 @@ final class LiveTableTest {
 
   private final SimulatedLoop loop = new SimulatedLoop();
   private final List<String> events = new ArrayList<>();
-  private List<String> features = List.of(Features.FILTERS, Features.LATEST_ROWS);
+  private List<String> features =
+      List.of(Features.START_RULE, Features.STORED_DISCONNECTS, Features.LATEST_ROWS);
   private ScriptedBroker broker;
   private long nextOffset;
   private ErrorCode refusal;
@@ -161,7 +162,7 @@ final class LiveTableTest {
   @Test
   void shouldFollowALongListOrNoneOnANodeOfTheLastRelease() {
     // given
-    features = List.of(Features.FILTERS);
+    features = Features.REQUIRED;
     List<String> keys = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toList();
 
     // when

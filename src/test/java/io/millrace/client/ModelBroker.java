@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.CreateTopic;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.GetMetadata;
@@ -256,7 +257,7 @@ final class ModelBroker implements Wire.Opener {
     private void receive(SpecificRecord message) {
       received.add(message);
       if (message instanceof Hello) {
-        toClient(new Welcome(1, "model", 0, "test", MAX_FRAME_BYTES, List.of()), 0);
+        toClient(new Welcome(1, "model", 0, "test", MAX_FRAME_BYTES, Features.REQUIRED), 0);
       } else if (message instanceof Ping ping) {
         toClient(new Pong(ping.getNonce()), 0);
       } else if (message instanceof InitProducer init && refusesIds) {

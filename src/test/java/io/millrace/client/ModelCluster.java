@@ -194,7 +194,7 @@ final class ModelCluster implements Wire.Opener {
         events.onMessage(message);
         return;
       }
-      events.onMessage(new Welcome(1, clusterId(), node, "test", 1 << 20, List.of()));
+      events.onMessage(new Welcome(1, clusterId(), node, "test", 1 << 20, Features.REQUIRED));
       if (features.contains(Features.NODES)) {
         events.onMessage(list(0));
       }

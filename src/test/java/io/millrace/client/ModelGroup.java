@@ -303,7 +303,7 @@ final class ModelGroup {
     private void receive(SpecificRecord message) {
       if (message instanceof Hello hello) {
         wantsAncestors = hello.getFeatures().contains(Features.SPLITS);
-        tell(new Welcome(1, "model", 0, "test", 1 << 20, List.of(Features.TRANSACTIONS)));
+        tell(new Welcome(1, "model", 0, "test", 1 << 20, Features.REQUIRED));
       } else if (message instanceof Ping ping) {
         tell(new Pong(ping.getNonce()));
       } else if (message instanceof ListOffsets request) {

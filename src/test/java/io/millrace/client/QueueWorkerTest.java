@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.config.SettingValues;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Acknowledge;
 import io.millrace.protocol.stream.message.AcknowledgeFailure;
 import io.millrace.protocol.stream.message.AcknowledgeItem;
@@ -15,7 +14,6 @@ import io.millrace.protocol.stream.message.LastDelivery;
 import io.millrace.protocol.stream.message.LostStream;
 import io.millrace.protocol.stream.message.QueueRecords;
 import io.millrace.protocol.stream.message.RefusedRange;
-import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.Unsubscribed;
@@ -55,16 +53,8 @@ class QueueWorkerTest {
   private boolean isSilent;
   private int streamId;
 
-  QueueWorkerTest() {
-    broker.features = List.of(Features.QUEUES, Features.QUEUE_ATTEMPTS);
-  }
-
   private List<SpecificRecord> answer(SpecificRecord message) {
-    if (message instanceof SubscribeQueue subscribe) {
-      streamId = subscribe.getStreamId();
-      heard.add("subscribe " + subscribe.getCreditRecords());
-      return List.of(new Subscribed(streamId, List.of()));
-    } else if (message instanceof SubscribeWorker subscribe) {
+    if (message instanceof SubscribeWorker subscribe) {
       streamId = subscribe.getStreamId();
       subscriptions.add(subscribe);
       heard.add("subscribe " + subscribe.getCreditRecords());
@@ -161,12 +151,9 @@ class QueueWorkerTest {
     return all;
   }
 
-  @ParameterizedTest
-  @CsvSource({"queueAttempts, return 1, LeaveQueue", "other, release 1, Unsubscribe"})
-  void shouldUseOnlyTheAttemptsOfPolledRecordsWhenItLeaves(
-      String feature, String ofWaiting, String last) throws Exception {
+  @Test
+  void shouldUseOnlyTheAttemptsOfPolledRecordsWhenItLeaves() throws Exception {
     // given
-    broker.features = List.of(Features.QUEUES, feature);
     QueueWorker reactive = reactive("max.poll.records", "1");
     BlockingQueueWorker worker = polling(reactive);
     deliver(0, 1);
@@ -176,14 +163,13 @@ class QueueWorkerTest {
     Future<Void> closed = reactive.close();
 
     // then
-    assertThat(heardIn(10)).containsExactly("credit -10", ofWaiting, "release 0", last);
+    assertThat(heardIn(10)).containsExactly("credit -10", "return 1", "release 0", "LeaveQueue");
     assertThat(closed.succeeded()).isTrue();
   }
 
   @Test
   void shouldTellWhatItsLatestStreamsHaveReceived() {
     // given
-    broker.features = List.of(Features.QUEUES, Features.QUEUE_ATTEMPTS, Features.LOST_STREAMS);
     polling(reactive());
     deliver(0, 0);
     deliver(1, 2);
@@ -215,20 +201,6 @@ class QueueWorkerTest {
     assertThat(heardIn(LOCK_MS * 3 / 5)).containsExactly("renew 1", "credit -10", "return 1");
     assertThat(worker.poll(Duration.ZERO)).isEmpty();
     assertThat(heardIn(100)).containsExactly("credit 10");
-  }
-
-  @Test
-  void shouldKeepWaitingRecordsForAWholeLockIfTheBrokerTakesNoReturns() throws Exception {
-    // given
-    broker.features = List.of(Features.QUEUES);
-    BlockingQueueWorker worker = polling(reactive());
-    deliver(0, 0);
-
-    // when
-    loop.runFor(LOCK_MS);
-
-    // then
-    assertThat(worker.poll(Duration.ZERO)).hasSize(1);
   }
 
   @Test

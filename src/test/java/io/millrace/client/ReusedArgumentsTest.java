@@ -15,7 +15,6 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaKey;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.MetadataReply;
@@ -46,19 +45,6 @@ class ReusedArgumentsTest {
   private final ByteBuffer buffer = ByteBuffer.wrap(bytes);
   private final ProducerRecord record =
       new ProducerRecord("t", buffer, buffer).withHeaders(List.of(new RecordHeader("h", buffer)));
-
-  ReusedArgumentsTest() {
-    broker.features =
-        List.of(
-            Features.TRANSACTIONS,
-            Features.KEYS,
-            Features.MESSAGE_IDS,
-            Features.KEY_HISTORY,
-            Features.ROWS,
-            Features.LOCATE_KEYS,
-            Features.TOPIC_LOADS,
-            Features.ACCESS);
-  }
 
   private static List<? extends SpecificRecord> answer(SpecificRecord message) {
     if (message instanceof GetMetadata asked) {

@@ -19,7 +19,7 @@ final class ScriptedBroker implements Wire.Opener {
   private ScriptedWire current;
 
   /** Those that its next welcome names. */
-  List<String> features = List.of(Features.TRANSACTIONS, Features.FILTERS, Features.KEYS);
+  List<String> features = Features.REQUIRED;
 
   ScriptedBroker(EventLoop loop, Function<SpecificRecord, List<? extends SpecificRecord>> script) {
     this.loop = loop;

@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.endpoint.TestTls;
 import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProducePlaced;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Context;
@@ -170,6 +171,15 @@ final class SocketBroker {
             produce.getAcks(),
             produce.getTimeoutMs(),
             produce.getBatch());
+      } else if (message instanceof ProducePlaced placed) {
+        wire.writeProduce(
+            placed.getRequestId(),
+            placed.getTopic(),
+            placed.getPartition(),
+            placed.getPartitionCount(),
+            placed.getAcks(),
+            placed.getTimeoutMs(),
+            placed.getBatch());
       } else {
         wire.send(message);
       }

@@ -31,7 +31,7 @@ final class ClusterExport {
   }
 
   String text() {
-    ClusterOutline outline = Replies.outline(admin, warnings);
+    ClusterOutline outline = Replies.outline(admin);
     if (outline.isPartial()) {
       onMissing("the topics, queues and schemas that you may not describe");
     }

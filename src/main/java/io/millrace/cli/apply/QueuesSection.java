@@ -36,14 +36,10 @@ final class QueuesSection implements Section {
       Admin admin, List<TopicDetails> topics, Consumer<String> warnings) {
     // These come first, so that a queue that starts meanwhile is in one of the lists.
     List<String> names = new ArrayList<>();
-    Replies.unless(
-            ErrorCode.INVALID_REQUEST,
-            () -> admin.listGroups(List.of(QueueDescription.NOT_STARTED), List.of("share")).await())
-        .ifPresentOrElse(
-            all -> all.forEach(each -> names.add(each.group())),
-            () ->
-                warnings.accept(
-                    "the broker runs an earlier release, so queues that never had a worker are left out"));
+    admin
+        .listGroups(List.of(QueueDescription.NOT_STARTED), List.of("share"))
+        .await()
+        .forEach(each -> names.add(each.group()));
     names.addAll(admin.queues().list().await());
     Map<String, Object> all = new TreeMap<>();
     for (String name : names) {

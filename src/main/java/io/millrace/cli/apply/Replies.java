@@ -46,20 +46,8 @@ final class Replies {
     }
   }
 
-  /** The cluster's outline; an empty one, with a warning, from an earlier release. */
-  static ClusterOutline outline(Admin admin, Consumer<String> warnings) {
-    return unless(
-            ErrorCode.UNSUPPORTED_VERSION,
-            () ->
-                unless(
-                        ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-                        () -> admin.cluster().outline().await())
-                    .orElse(HIDDEN))
-        .orElseGet(
-            () -> {
-              warnings.accept(
-                  "the broker runs an earlier release, which does not say whether ACLs hide topics or settings");
-              return new ClusterOutline(1, false, false, Set.of(), Set.of());
-            });
+  static ClusterOutline outline(Admin admin) {
+    return unless(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, () -> admin.cluster().outline().await())
+        .orElse(HIDDEN);
   }
 }

@@ -167,10 +167,7 @@ final class TopicPlanner {
   /** Notes a deletion of records, with a warning if the trash would not keep them. */
   private void onDeletion(String topic, String effect) {
     plan.addDeletion("topic " + topic + " " + effect);
-    Replies.unless(
-            ErrorCode.UNSUPPORTED_VERSION,
-            () -> admin.previews().undoWarnings(new TopicName(topic)).await())
-        .ifPresent(warnings -> warnings.forEach(plan::warn));
+    admin.previews().undoWarnings(new TopicName(topic)).await().forEach(plan::warn);
   }
 
   private void addPartitions(Topic topic, TopicDetails present, SettingChanges own) {
@@ -232,9 +229,7 @@ final class TopicPlanner {
     }
     validate(admin, topic.name().value(), 1, withNewDefaults(own));
     requireConfirmedEndOfTiering(topic, own);
-    // A broker of an earlier release does not show splits.
-    List<ChildPartition> children =
-        admin.childPartitions(topic.name()).otherwise(List.of()).await();
+    List<ChildPartition> children = admin.childPartitions(topic.name()).await();
     SplitObstacle.warningsAfterSplit(topic.name(), children, own.changes()).forEach(plan::warn);
     // The preview checks the caller's right, and the topic's protection against deletion.
     boolean deletesNow =

@@ -96,7 +96,7 @@ final class TopicsSection implements Section {
     Map<String, TopicDetails> others = new TreeMap<>();
     admin.listTopics().await().forEach(topic -> others.put(topic.name(), topic));
     TopicPlanner planner = new TopicPlanner(admin, plan, settings.inForce(admin), others.values());
-    ClusterOutline outline = Replies.outline(admin, plan::warn);
+    ClusterOutline outline = Replies.outline(admin);
     for (Topic topic : topics) {
       TopicDetails present = others.remove(topic.name().value());
       if (outline.nodes() != 1 && planner.replicasAfter(topic, present) == 1) {

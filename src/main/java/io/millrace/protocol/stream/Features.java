@@ -1,5 +1,7 @@
 package io.millrace.protocol.stream;
 
+import java.util.List;
+
 /** Optional features that either side may announce in its hello message. */
 public final class Features {
   /** The client promises to answer every ping at once, and may be disconnected when it does not. */
@@ -79,7 +81,7 @@ public final class Features {
   /** Clients can be workers of queues: all nodes of the cluster know them. */
   public static final String QUEUES = "queues";
 
-  /** All nodes know acknowledgeFailure, leaveQueue and items of the type return. */
+  /** The server knows acknowledgeFailure, leaveQueue and items of the type return. */
   public static final String QUEUE_ATTEMPTS = "queueAttempts";
 
   /** The workers of the connection keep their locks if it is lost. */
@@ -153,7 +155,7 @@ public final class Features {
   /** The cluster stores the disconnects of subjects, so a client may reconnect with its ticket. */
   public static final String STORED_DISCONNECTS = "storedDisconnects";
 
-  /** All nodes know placeRecords and produceOnce. */
+  /** The server knows placeRecords and produceOnce. */
   public static final String PRODUCE_ONCE = "produceOnce";
 
   /** The server knows produceBatches. */
@@ -206,6 +208,9 @@ public final class Features {
 
   /** The server takes onSlow {@code latest}. */
   public static final String LATEST_ROWS = "latestRows";
+
+  /** The features that tell a cluster of 0.10.0 or later, which has all the earlier ones too. */
+  public static final List<String> REQUIRED = List.of(START_RULE, STORED_DISCONNECTS);
 
   private Features() {}
 }

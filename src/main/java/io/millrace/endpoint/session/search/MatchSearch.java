@@ -76,9 +76,8 @@ public final class MatchSearch {
   }
 
   private List<OffsetsRequest.Entry> entriesOf(TopicImage topic, long timestampMs) {
-    Isolation read = isolation;
     return IntStream.range(0, topic.partitions().size())
-        .mapToObj(i -> new OffsetsRequest.Entry(topic.partitionId(i), timestampMs, -1, read))
+        .mapToObj(i -> new OffsetsRequest.Entry(topic.partitionId(i), timestampMs, -1, isolation))
         .toList();
   }
 
