@@ -199,6 +199,8 @@ await should('keep the order of sends that are encoded out of order', async ({ c
   }
   answer(sent[0], STORED);
   await turn();
+  answer(sent[1], { type: 'produced', results: [{ baseOffset: '1', count: 1 }] });
+  await turn();
   assert.deepEqual(sent.flatMap(({ records, batches }) => records ?? batches[0].records).map(({ value }) => value), ['a', 'plain', 'b']);
   assert.deepEqual(calls, ['done', 'INVALID_RECORD', 'waiting', 'waiting']);
 });

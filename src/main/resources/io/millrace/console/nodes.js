@@ -51,7 +51,6 @@ function Drain({node, hasPlans, close}) {
     ${node.clients > 0 && html`<p>It has ${plural(node.clients, 'client')}, of which ${count(node.clients - node.followingClients)} cannot follow without a proxy or a second configured address.</p>`}
     <${Consequences} report=${report} />
     ${report && plan && html`<${Plan} plan=${plan} />`}
-    ${!hasPlans && html`<p class="note">Disk space is not checked until all nodes are upgraded. Make sure that the data fits on the other nodes.</p>`}
     <${Failed} error=${error || noPlan} />
     <p class="actions"><button class="main ${report?.warnings.length || plan?.blocked ? 'danger' : ''}" disabled=${!report}>Drain node ${node.nodeId}</button></p></form><//>`;
 }
