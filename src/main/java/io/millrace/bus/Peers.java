@@ -1,6 +1,6 @@
 package io.millrace.bus;
 
-import io.millrace.model.PeerTraffic;
+import io.millrace.model.status.PeerTraffic;
 
 /**
  * The bus's view of the other nodes: which of them have a known address.

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.common.Subcommand;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,10 +1,41 @@
 package io.millrace.cli;
 
+import io.millrace.cli.access.AclCommand;
+import io.millrace.cli.access.QuotaCommand;
+import io.millrace.cli.access.UserCommand;
+import io.millrace.cli.access.WhoamiCommand;
+import io.millrace.cli.bench.BenchCommand;
+import io.millrace.cli.cluster.ClusterCommand;
+import io.millrace.cli.cluster.ClusterSetupCommand;
+import io.millrace.cli.cluster.SettingsReader;
+import io.millrace.cli.cluster.WhyCommand;
+import io.millrace.cli.common.ExitCode;
+import io.millrace.cli.common.ServerStarter;
+import io.millrace.cli.common.Terminal;
+import io.millrace.cli.config.ApplyCommand;
+import io.millrace.cli.config.ConfigCommand;
+import io.millrace.cli.config.ExportCommand;
+import io.millrace.cli.config.ProfileCommand;
+import io.millrace.cli.group.GroupCommand;
 import io.millrace.cli.kafka.KafkaTopicsCommand;
+import io.millrace.cli.link.LinkCommand;
+import io.millrace.cli.node.LogCommand;
+import io.millrace.cli.node.NodeCommand;
+import io.millrace.cli.node.ServeCommand;
+import io.millrace.cli.queue.QueueCommand;
+import io.millrace.cli.records.ConsumeCommand;
+import io.millrace.cli.records.EraseCommand;
+import io.millrace.cli.records.HistoryCommand;
+import io.millrace.cli.records.LatestCommand;
+import io.millrace.cli.records.ProduceCommand;
+import io.millrace.cli.restore.TrashCommand;
+import io.millrace.cli.schema.SchemaCommand;
+import io.millrace.cli.topic.TopicCommand;
+import io.millrace.cli.verify.VerifyCommand;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.Windows;
 import io.millrace.model.access.BearerToken;
+import io.millrace.model.system.Windows;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -123,7 +154,8 @@ public final class MillraceCommand {
   }
 
   /** Runs a command. Terminals get no control characters, except the styles of the help. */
-  static int execute(CommandLine.ParseResult parsed, boolean showsOutput, boolean showsErrors) {
+  public static int execute(
+      CommandLine.ParseResult parsed, boolean showsOutput, boolean showsErrors) {
     String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
     requireDecoded(parsed, encoding);
     MangledArguments.refuseQuotes(parsed, Windows.isThisSystem());

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.common.Escapes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 /**
- * The command line: every command of {@code millrace}, its options, what it prints and its exit
- * codes.
+ * The command line: the list of the commands of {@code millrace}, and their help. Each group of
+ * commands has a subpackage.
  *
  * <p>Threading: a command runs on the main thread and waits there for what it starts.
  */

@@ -1,7 +1,7 @@
 package io.millrace.client;
 
-import io.millrace.model.IpAddresses;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.system.IpAddresses;
 import java.net.InetAddress;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.millrace.client;
 
-import io.millrace.model.IpAddresses;
+import io.millrace.model.system.IpAddresses;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -1,7 +1,7 @@
 package io.millrace.client;
 
-import io.millrace.model.Backoff;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.limit.Backoff;
 import java.util.random.RandomGenerator;
 
 /**

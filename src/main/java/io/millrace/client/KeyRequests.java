@@ -1,9 +1,9 @@
 package io.millrace.client;
 
 import io.millrace.client.PendingRequests.Reply;
-import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.collection.Buffers;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.ConditionFailed;
 import io.millrace.protocol.stream.message.GetLatest;

@@ -1,6 +1,6 @@
 package io.millrace.client;
 
-import io.millrace.model.Buffers;
+import io.millrace.model.collection.Buffers;
 import io.millrace.record.RecordText;
 import java.nio.ByteBuffer;
 import java.util.Objects;

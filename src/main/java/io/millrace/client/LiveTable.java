@@ -1,9 +1,9 @@
 package io.millrace.client;
 
-import io.millrace.model.Backoff;
-import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.collection.Buffers;
+import io.millrace.model.limit.Backoff;
 import io.millrace.record.RecordHeader;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,7 +1,7 @@
 package io.millrace.client;
 
-import io.millrace.model.Buffers;
 import io.millrace.model.StreamException;
+import io.millrace.model.collection.Buffers;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;

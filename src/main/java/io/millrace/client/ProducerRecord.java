@@ -1,8 +1,8 @@
 package io.millrace.client;
 
-import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.collection.Buffers;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordText;
 import java.io.IOException;

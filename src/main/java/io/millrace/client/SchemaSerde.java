@@ -1,9 +1,9 @@
 package io.millrace.client;
 
 import io.millrace.client.Schemas.Version;
-import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.collection.Buffers;
 import io.millrace.record.RecordHeader;
 import io.millrace.schema.format.AmbiguousValueException;
 import io.millrace.schema.format.ParsedSchema;

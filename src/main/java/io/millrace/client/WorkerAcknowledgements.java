@@ -2,8 +2,8 @@ package io.millrace.client;
 
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Lists;
 import io.millrace.model.StreamException;
+import io.millrace.model.collection.Lists;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.message.Acknowledge;
 import io.millrace.protocol.stream.message.AcknowledgeFailure;

@@ -1,8 +1,8 @@
 package io.millrace.cluster;
 
-import io.millrace.model.PeerTraffic;
 import io.millrace.model.ReplyRoute;
 import io.millrace.model.TimeSource;
+import io.millrace.model.status.PeerTraffic;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;

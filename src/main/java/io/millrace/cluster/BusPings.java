@@ -1,7 +1,7 @@
 package io.millrace.cluster;
 
-import io.millrace.model.PeerTraffic;
 import io.millrace.model.TimeSource;
+import io.millrace.model.status.PeerTraffic;
 import io.millrace.net.CloseDeadline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -5,11 +5,11 @@ import static io.millrace.diagnosis.Quantities.duration;
 
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
-import io.millrace.model.DiskHang;
-import io.millrace.model.DiskLatency;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ReplicationSummary;
+import io.millrace.model.status.DiskHang;
+import io.millrace.model.status.DiskLatency;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

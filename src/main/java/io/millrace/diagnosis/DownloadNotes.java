@@ -1,9 +1,9 @@
 package io.millrace.diagnosis;
 
-import io.millrace.model.DownloadStatus;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.status.DownloadStatus;
 import java.util.List;
 import java.util.function.Supplier;
 

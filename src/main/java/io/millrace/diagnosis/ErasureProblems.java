@@ -1,10 +1,10 @@
 package io.millrace.diagnosis;
 
-import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.status.KeyIndexStatus.UnreadBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.millrace.diagnosis;
 import static io.millrace.diagnosis.Quantities.duration;
 
 import io.millrace.diagnosis.Problem.Evidence;
-import io.millrace.model.ShellCommand;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.config.SettingValues;
@@ -12,6 +11,7 @@ import io.millrace.model.config.TopicSettings.TimestampType;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.system.ShellCommand;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

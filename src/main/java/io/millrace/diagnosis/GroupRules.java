@@ -7,7 +7,7 @@ import static io.millrace.diagnosis.Sentences.sentence;
 import io.millrace.diagnosis.GroupStatus.Unread;
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
-import io.millrace.model.ShellCommand;
+import io.millrace.model.system.ShellCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

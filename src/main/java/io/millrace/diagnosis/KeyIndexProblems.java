@@ -3,13 +3,13 @@ package io.millrace.diagnosis;
 import static io.millrace.diagnosis.Quantities.bytes;
 
 import io.millrace.diagnosis.Problem.Evidence;
-import io.millrace.model.KeyIndexStatus;
-import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.status.KeyIndexStatus;
+import io.millrace.model.status.KeyIndexStatus.UnreadBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,8 +5,8 @@ import static io.millrace.diagnosis.Sentences.sentence;
 
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
-import io.millrace.model.ShellCommand;
 import io.millrace.model.TimeSource;
+import io.millrace.model.system.ShellCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.millrace.diagnosis;
 
 import io.millrace.diagnosis.Problem.Evidence;
-import io.millrace.model.ShellCommand;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.TopicSplits;
+import io.millrace.model.system.ShellCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.millrace.diagnosis;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.ShellCommand;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.system.ShellCommand;
 import java.util.List;
 
 /** The problems of topics that need a split, and of splits that do not finish. */

@@ -4,8 +4,8 @@ import static io.millrace.diagnosis.Quantities.bytes;
 
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.model.NodeId;
-import io.millrace.model.StateMemory;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.limit.StateMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.millrace.diagnosis;
 
-import io.millrace.model.StoreStall;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.status.StoreStall;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

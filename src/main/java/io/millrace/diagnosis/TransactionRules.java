@@ -5,9 +5,9 @@ import static io.millrace.diagnosis.Quantities.duration;
 
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
-import io.millrace.model.ShellCommand;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.system.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.millrace.diagnosis;
 
 import io.millrace.diagnosis.Problem.Evidence;
-import io.millrace.model.ShellCommand;
 import io.millrace.model.TimeSource;
+import io.millrace.model.system.ShellCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.millrace.endpoint;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.IpAddresses;
-import io.millrace.model.OpenFiles;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.memory.MemoryPlan;
+import io.millrace.model.system.IpAddresses;
+import io.millrace.model.system.OpenFiles;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;

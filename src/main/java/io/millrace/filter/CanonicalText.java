@@ -1,6 +1,6 @@
 package io.millrace.filter;
 
-import io.millrace.model.Buffers;
+import io.millrace.model.collection.Buffers;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.millrace.filter;
 
-import io.millrace.model.Buffers;
+import io.millrace.model.collection.Buffers;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.millrace.filter;
 
-import io.millrace.model.SmallSets;
+import io.millrace.model.collection.SmallSets;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.RecordReader;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.millrace.filter;
 
-import io.millrace.model.Buffers;
+import io.millrace.model.collection.Buffers;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.millrace.group;
 
 import io.millrace.model.PartitionId;
-import io.millrace.model.StateMemory;
 import io.millrace.model.config.OwnShareSettings;
+import io.millrace.model.limit.StateMemory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

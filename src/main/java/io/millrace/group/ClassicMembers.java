@@ -1,7 +1,7 @@
 package io.millrace.group;
 
-import io.millrace.model.StateMemory;
 import io.millrace.model.group.GroupRequest.Protocol;
+import io.millrace.model.limit.StateMemory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -2,11 +2,11 @@ package io.millrace.group;
 
 import io.millrace.group.GroupRecord.ConsumerMemberValue;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StateMemory;
 import io.millrace.model.TopicId;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.TopicPartitions;
+import io.millrace.model.limit.StateMemory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.millrace.group;
 
-import io.millrace.model.StateMemory;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.SubscriptionCodec;
+import io.millrace.model.limit.StateMemory;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;

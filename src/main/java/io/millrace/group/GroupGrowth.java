@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.millrace.group.GroupRecord.ClassicPart;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StateMemory;
-import io.millrace.model.StateMemory.Kind;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.ConsumerHeartbeatDone;
@@ -21,6 +19,8 @@ import io.millrace.model.group.GroupRequest.StreamsHeartbeat;
 import io.millrace.model.group.GroupRequest.StreamsJoin;
 import io.millrace.model.group.GroupRequest.Sync;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.limit.StateMemory;
+import io.millrace.model.limit.StateMemory.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

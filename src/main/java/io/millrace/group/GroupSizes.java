@@ -1,6 +1,6 @@
 package io.millrace.group;
 
-import static io.millrace.model.StateMemory.bytesOf;
+import static io.millrace.model.limit.StateMemory.bytesOf;
 
 import io.millrace.group.GroupRecord.ClassicPart;
 import io.millrace.group.GroupRecord.ConsumerMemberValue;

@@ -1,7 +1,7 @@
 package io.millrace.log;
 
-import io.millrace.model.ResourceShortage;
-import io.millrace.model.Windows;
+import io.millrace.model.system.ResourceShortage;
+import io.millrace.model.system.Windows;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.millrace.log;
 
 import io.millrace.model.PartitionId;
-import io.millrace.model.SpareSpace;
+import io.millrace.model.system.SpareSpace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

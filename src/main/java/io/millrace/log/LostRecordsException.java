@@ -1,6 +1,6 @@
 package io.millrace.log;
 
-import io.millrace.model.RecordLoss;
+import io.millrace.model.status.RecordLoss;
 import java.io.IOException;
 
 /** Thrown when a log is not opened because records that it had are gone. Nothing was changed. */

@@ -1,6 +1,6 @@
 package io.millrace.log;
 
-import io.millrace.model.Windows;
+import io.millrace.model.system.Windows;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

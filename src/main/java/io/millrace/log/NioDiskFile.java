@@ -1,6 +1,6 @@
 package io.millrace.log;
 
-import io.millrace.model.ResourceShortage;
+import io.millrace.model.system.ResourceShortage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,10 +2,10 @@ package io.millrace.log;
 
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.EpochEnd;
-import io.millrace.model.LogDescription;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.Removal.Trim;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.status.LogDescription;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.millrace.log;
 
-import io.millrace.model.DiskLatency;
 import io.millrace.model.TimeSource;
+import io.millrace.model.status.DiskLatency;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

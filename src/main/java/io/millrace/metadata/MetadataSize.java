@@ -1,6 +1,6 @@
 package io.millrace.metadata;
 
-import static io.millrace.model.StateMemory.bytesOf;
+import static io.millrace.model.limit.StateMemory.bytesOf;
 
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.User;

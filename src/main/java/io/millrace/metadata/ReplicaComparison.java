@@ -1,9 +1,9 @@
 package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
-import io.millrace.model.RecordLoss;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.status.RecordLoss;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.model;
 
+import io.millrace.model.collection.JsonMap;
 import java.util.List;
 import java.util.Map;
 

@@ -8,7 +8,7 @@ import io.millrace.metadata.file.FrameFile;
 import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.file.WatchedDirectory;
-import io.millrace.model.Windows;
+import io.millrace.model.system.Windows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

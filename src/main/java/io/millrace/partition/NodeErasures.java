@@ -1,7 +1,7 @@
 package io.millrace.partition;
 
-import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.PartitionId;
+import io.millrace.model.status.KeyIndexStatus.UnreadBatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

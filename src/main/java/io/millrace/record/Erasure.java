@@ -1,6 +1,6 @@
 package io.millrace.record;
 
-import io.millrace.model.Buffers;
+import io.millrace.model.collection.Buffers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

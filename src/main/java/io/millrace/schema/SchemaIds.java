@@ -1,6 +1,6 @@
 package io.millrace.schema;
 
-import static io.millrace.model.StateMemory.bytesOf;
+import static io.millrace.model.limit.StateMemory.bytesOf;
 
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SchemaReference;

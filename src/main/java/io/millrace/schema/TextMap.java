@@ -1,7 +1,7 @@
 package io.millrace.schema;
 
-import io.millrace.model.StateMemory;
 import io.millrace.model.image.PersistentMap;
+import io.millrace.model.limit.StateMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;

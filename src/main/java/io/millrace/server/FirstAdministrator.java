@@ -1,12 +1,12 @@
 package io.millrace.server;
 
-import io.millrace.model.UserText;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
 import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.system.UserText;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

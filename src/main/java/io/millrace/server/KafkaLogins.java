@@ -1,11 +1,11 @@
 package io.millrace.server;
 
 import io.millrace.endpoint.Listener;
-import io.millrace.model.UserText;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.User;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SecuritySettings;
+import io.millrace.model.system.UserText;
 import io.millrace.server.GivenSettings.Given;
 import java.io.IOException;
 import java.nio.file.Path;

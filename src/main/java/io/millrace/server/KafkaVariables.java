@@ -1,7 +1,6 @@
 package io.millrace.server;
 
 import io.millrace.endpoint.ConnectionMemory;
-import io.millrace.model.UserText;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ListenerSettings;
@@ -9,6 +8,7 @@ import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.system.UserText;
 import io.millrace.server.GivenSettings.Given;
 import java.io.IOException;
 import java.nio.file.Files;

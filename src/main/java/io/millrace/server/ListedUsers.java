@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.model.UserText;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
@@ -8,6 +7,7 @@ import io.millrace.model.access.User;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.system.UserText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;

@@ -2,7 +2,7 @@ package io.millrace.server;
 
 import io.millrace.log.Disk;
 import io.millrace.model.StreamException;
-import io.millrace.model.Windows;
+import io.millrace.model.system.Windows;
 import io.millrace.record.CompressionType;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.millrace.server;
 
-import io.millrace.model.ShellCommand;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.system.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -2,7 +2,7 @@ package io.millrace.server;
 
 import io.millrace.bus.Peers;
 import io.millrace.cluster.ClusterNode;
-import io.millrace.model.PeerTraffic;
+import io.millrace.model.status.PeerTraffic;
 
 /** The bus's view of the other nodes, backed by the cluster's route table. */
 record RoutedPeers(ClusterNode node) implements Peers {

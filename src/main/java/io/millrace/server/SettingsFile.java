@@ -2,7 +2,7 @@ package io.millrace.server;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.UserText;
+import io.millrace.model.system.UserText;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;

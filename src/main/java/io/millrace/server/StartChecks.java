@@ -13,7 +13,7 @@ import static io.millrace.model.config.ListenerSettings.TLS_SNI_KEY_FILE;
 import static io.millrace.model.config.SecuritySettings.OAUTH_ISSUERS_FILE;
 import static io.millrace.model.config.SecuritySettings.SECURITY_ADMIN_PASSWORD_FILE;
 
-import io.millrace.cli.SettingsReader;
+import io.millrace.cli.cluster.SettingsReader;
 import io.millrace.cluster.ClusterTls;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ListenerSettings.TlsClientAuth;

@@ -1,9 +1,9 @@
 package io.millrace.server;
 
 import io.millrace.cli.MillraceCommand;
-import io.millrace.cli.ServerStarter;
+import io.millrace.cli.common.ServerStarter;
 import io.millrace.cluster.PortReservation;
-import io.millrace.model.UserText;
+import io.millrace.model.system.UserText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

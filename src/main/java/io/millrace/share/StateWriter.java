@@ -1,9 +1,9 @@
 package io.millrace.share;
 
-import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.limit.Backoff;
 import io.millrace.model.share.ShareObstacle;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;

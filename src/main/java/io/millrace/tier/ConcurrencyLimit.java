@@ -2,7 +2,7 @@ package io.millrace.tier;
 
 import io.millrace.log.LogTask;
 import io.millrace.log.Workers;
-import io.millrace.model.Permits;
+import io.millrace.model.limit.Permits;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.millrace.tier;
 
 import io.millrace.log.ReadOutcome;
-import io.millrace.model.Buffers;
 import io.millrace.model.TopicId;
+import io.millrace.model.collection.Buffers;
 import io.millrace.model.image.TierPointer;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BufferSlice;

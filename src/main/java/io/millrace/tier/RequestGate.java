@@ -1,7 +1,7 @@
 package io.millrace.tier;
 
-import io.millrace.model.ByteRateLimit;
 import io.millrace.model.TimeSource;
+import io.millrace.model.limit.ByteRateLimit;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;

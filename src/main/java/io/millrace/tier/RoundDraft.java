@@ -1,8 +1,8 @@
 package io.millrace.tier;
 
 import io.millrace.log.PartitionLog;
-import io.millrace.model.Buffers;
 import io.millrace.model.TopicId;
+import io.millrace.model.collection.Buffers;
 import io.millrace.model.image.TierPointer;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.millrace.tier;
 
-import io.millrace.model.Backoff;
+import io.millrace.model.limit.Backoff;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.millrace.tier;
 
-import io.millrace.model.Permits;
+import io.millrace.model.limit.Permits;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**

@@ -1,10 +1,10 @@
 package io.millrace.tier;
 
-import io.millrace.model.DownloadStatus;
 import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StoreStall;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.status.DownloadStatus;
+import io.millrace.model.status.StoreStall;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.millrace.transaction;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.StateMemory;
-import io.millrace.model.StateMemory.Kind;
-import io.millrace.model.StateMemory.Refusal;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ClusterRetention;
+import io.millrace.model.limit.StateMemory;
+import io.millrace.model.limit.StateMemory.Kind;
+import io.millrace.model.limit.StateMemory.Refusal;
 import io.millrace.model.transaction.TransactionState;
 import java.util.ArrayDeque;
 import java.util.Comparator;

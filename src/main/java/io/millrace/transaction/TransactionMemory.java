@@ -1,10 +1,10 @@
 package io.millrace.transaction;
 
-import static io.millrace.model.StateMemory.bytesOf;
+import static io.millrace.model.limit.StateMemory.bytesOf;
 
-import io.millrace.model.StateMemory;
-import io.millrace.model.StateMemory.Kind;
-import io.millrace.model.StateMemory.Refusal;
+import io.millrace.model.limit.StateMemory;
+import io.millrace.model.limit.StateMemory.Kind;
+import io.millrace.model.limit.StateMemory.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** The heap of one coordinator's transactional ids, as a part of the node's budget for state. */

@@ -2,7 +2,7 @@ package io.millrace.transaction;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StateMemory.Refusal;
+import io.millrace.model.limit.StateMemory.Refusal;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionPartition;
 import io.millrace.model.transaction.TransactionReply;

@@ -21,6 +21,10 @@ import java.util.stream.Collectors;
 final class CodeRules {
 
   /** The only class that may read the wall clock; everybody else is handed what it reads. */
+  /** The packages of the commands, without those that only do work for them. */
+  private static final String COMMANDS =
+      ".cli.[access|bench|cluster|common|config|group|link|node|queue|records|restore|schema|topic|verify]";
+
   private static final String CLOCK_CLASS = "model.TimeSource";
 
   /** The classes that may ask for the size of the heap. Budgets get theirs from the first. */
@@ -190,9 +194,9 @@ final class CodeRules {
           "metadata.file.NioMetadataDirectory",
           "tier.directory.DirectoryStore",
           // The directory that a benchmark has created for its own broker.
-          "cli.TemporaryBroker",
+          "cli.bench.TemporaryBroker",
           // Files without records, and copies.
-          "cli.Profiles",
+          "cli.common.Profiles",
           "cli.setup.SetupFiles",
           "cluster.NodeAddressFile",
           "log.KeyHistoryFolder",
@@ -278,7 +282,7 @@ final class CodeRules {
     return noClasses()
         .that(areWrittenByPeople())
         .and()
-        .resideOutsideOfPackages(root, root + ".cli")
+        .resideOutsideOfPackages(root, root + ".cli", root + COMMANDS)
         .should(accessTargetWhere(isOneOf(CONSOLE)))
         .allowEmptyShould(true);
   }
@@ -293,6 +297,7 @@ final class CodeRules {
             root + ".server",
             root + ".client",
             root + ".cli",
+            root + COMMANDS,
             root + ".test",
             // Raft and its files have a thread of their own, which each of its logs opens and ends.
             root + ".metadata.raft")

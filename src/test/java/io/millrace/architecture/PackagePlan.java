@@ -47,31 +47,46 @@ final class PackagePlan {
   /** The rows, lowest layer first. */
   static final List<PackageRow> ROWS =
       List.of(
-          row("model", "value types everyone shares").using(COMMONS_IO),
-          row("model.config", "every topic and broker setting: type, default, doc")
+          row("model.collection", "operations on lists, sets, buffers and JSON maps"),
+          row("model", "value types everyone shares").importing("model.collection"),
+          row("model.limit", "limits on rates, retries, concurrent work and memory")
               .importing("model"),
+          row("model.system", "the machine's files, disks, addresses and shell")
+              .importing("model")
+              .using(COMMONS_IO),
+          row("model.status", "what nodes know of their disks, logs and connections")
+              .importing("model"),
+          row("model.config", "every topic and broker setting: type, default, doc")
+              .importing("model", "model.collection"),
           row("model.control", "controller requests and responses")
-              .importing("model", "model.config", "model.access", "model.image", "model.link"),
+              .importing(
+                  "model",
+                  "model.config",
+                  "model.access",
+                  "model.image",
+                  "model.link",
+                  "model.status"),
           row("model.transaction", "transaction coordinator requests and responses")
               .importing("model"),
           row("model.group", "group coordinator requests and responses")
-              .importing("model", "model.transaction")
+              .importing("model", "model.transaction", "model.collection")
               .using(RE2J),
           row("model.share", "the records of queues: acknowledgements, states, what is stored")
               .importing("model", "model.group"),
           row("model.keys", "the keys that a reader asks a partition for")
               .importing("model", "model.group"),
-          row("model.quota", "quotas of clients, and which of them applies").importing("model"),
+          row("model.quota", "quotas of clients, and which of them applies")
+              .importing("model", "model.system"),
           row("model.schema", "schemas, and schema coordinator requests and responses")
               .importing("model"),
           row("model.access", "principals, and what ACLs allow them")
-              .importing("model", "model.group", "model.quota"),
+              .importing("model", "model.group", "model.quota", "model.system"),
           row("model.restore", "requests and responses of a restore from the trash")
               .importing("model", "model.image"),
           row("model.link", "links to other clusters, and their mirrors")
-              .importing("model", "model.config"),
+              .importing("model", "model.config", "model.collection"),
           row("model.memory", "the division of a node's memory into budgets")
-              .importing("model", "model.config"),
+              .importing("model", "model.config", "model.limit"),
           row("model.image", "the immutable cluster image")
               .importing("model", "model.config", "model.access", "model.quota", "model.link"),
           row("access", "authorization").importing("model.*"),
@@ -82,7 +97,7 @@ final class PackagePlan {
           row("diagnosis", "cluster problems, their causes, and events").importing("model.*"),
           row("avro", "Avro's binary form, read with bounds").using(AVRO),
           row("record", "the record batch: header, compression, key hash, slices")
-              .importing("model")
+              .importing("model", "model.collection")
               .using(KAFKA_COMMON),
           // The ports are above what implements them: log.segment imports log, never the reverse.
           row("log", "the storage engine's ports: the log of a partition, the disk")
@@ -109,7 +124,7 @@ final class PackagePlan {
               .importing("log", "log.retention", "record", "model.*"),
           row("tier.directory", "the object store in a directory").importing("tier", "log"),
           row("tier.s3", "the object store on S3")
-              .importing("tier", "model", "model.config")
+              .importing("tier", "model", "model.config", "model.system")
               .using(AWS_SDK),
           row("replication", "leader and follower roles, in-sync replicas, high watermark")
               .importing("record", "model.*"),
@@ -182,7 +197,7 @@ final class PackagePlan {
           row("net", "closing sockets, for the listeners, the bus and the client")
               .using(VERTX_CORE),
           row("tls", "the engine of TLS, for the listeners and the bus")
-              .importing("model", "model.config")
+              .importing("model", "model.config", "model.system")
               .using(VERTX_CORE),
           row("cluster", "joining: discovery, node identity, routes")
               .importing("net", "tls", "model.*")
@@ -257,7 +272,8 @@ final class PackagePlan {
                   "record",
                   "model",
                   "model.config",
-                  "model.image")
+                  "model.image",
+                  "model.limit")
               .using(VERTX_CORE),
           row("verticle.group", "runs the group coordinators")
               .importing(
@@ -518,7 +534,7 @@ final class PackagePlan {
               .importing("checker", "client", "model.*")
               .using(VERTX_CORE, KAFKA_CLIENTS),
           row("cli.input", "parses input files into records")
-              .importing("input", "schema.format", "record", "model")
+              .importing("input", "schema.format", "record", "model", "model.system")
               .using(AVRO, JSON, CSV, ZSTD),
           row("cli.kafka", "Kafka's tools, for the image")
               .importing("model.*")
@@ -529,26 +545,71 @@ final class PackagePlan {
           row("cli.setup", "the settings, keys and certificates of a secure cluster")
               .importing("tls", "model.*")
               .using(VERTX_CORE),
-          row("cli", "the commands")
-              .importing(
-                  "cli.setup",
-                  "cli.apply",
-                  "cli.kafka",
-                  "cli.input",
-                  "workload",
-                  "checker",
-                  "client",
-                  "diagnosis",
-                  "log.*",
-                  "node",
-                  "record",
-                  "schema.format",
-                  "model.*")
+          commands(
+              "cli.common",
+              "what all commands share: connections, options, output and exit codes",
+              "schema.format"),
+          commands("cli.access", "the commands for users, ACLs and quotas", "cli.apply"),
+          commands("cli.bench", "the benchmarks"),
+          commands(
+              "cli.config",
+              "the commands for settings and profiles, apply and export",
+              "cli.apply"),
+          commands("cli.group", "the commands for groups and their offsets"),
+          commands("cli.link", "the commands for links to other clusters", "cli.access"),
+          commands(
+              "cli.records",
+              "the commands that write, read and erase records",
+              "cli.input",
+              "record",
+              "schema.format"),
+          commands(
+              "cli.queue",
+              "the commands for queues and their dead letters",
+              "cli.group",
+              "cli.records",
+              "record"),
+          commands("cli.restore", "the commands for backups, restores and the trash"),
+          commands("cli.schema", "the commands for schemas", "schema.format"),
+          commands(
+              "cli.topic",
+              "the commands for topics",
+              "cli.group",
+              "cli.link",
+              "cli.records",
+              "cli.restore"),
+          commands(
+              "cli.node",
+              "the commands that run a node, or work on its data directory",
+              "cli.apply",
+              "cli.config",
+              "cli.records",
+              "log.*",
+              "node",
+              "record"),
+          commands(
+              "cli.cluster",
+              "the commands for the nodes of a cluster and their health",
+              "cli.node",
+              "cli.restore",
+              "cli.setup",
+              "cli.topic",
+              "diagnosis",
+              "log.*",
+              "node"),
+          commands(
+              "cli.verify",
+              "the commands that check the delivery guarantees",
+              "checker",
+              "log.*",
+              "workload"),
+          row("cli", "the list of commands, and their help")
+              .importing("cli.*", "client", "model.*")
               .using(TERMINAL, VERTX_CORE),
           row("test", "a broker for applications' tests: the artifact `millrace-test`")
               .using(JUNIT, SPRING),
           row("server", "composition root, configuration").importing("*"),
-          row("", "the main class").importing("cli", "server"));
+          row("", "the main class").importing("cli.*", "server"));
 
   private PackagePlan() {}
 
@@ -583,6 +644,14 @@ final class PackagePlan {
             "record",
             "model.*")
         .using(VERTX_CORE, KAFKA_CLIENTS);
+  }
+
+  private static PackageRow commands(String name, String purpose, String... further) {
+    Stream<String> common =
+        Stream.of("cli.common", "client", "model.*").filter(each -> !each.equals(name));
+    return row(name, purpose)
+        .importing(Stream.concat(Stream.of(further), common).toArray(String[]::new))
+        .using(TERMINAL, VERTX_CORE);
   }
 
   private static PackageRow sessionPart(String name, String purpose, String... further) {

@@ -18,18 +18,18 @@ final class UserFilesTest {
 
   private static final Set<String> READERS =
       Set.of(
-          "model.UserText",
+          "model.system.UserText",
           // Streams of records, which TextEncoding decodes.
-          "cli.InputFile",
+          "cli.common.InputFile",
           // Files of the kernel.
-          "cli.BrokerCost",
-          "cli.TemporaryBroker",
+          "cli.bench.BrokerCost",
+          "cli.bench.TemporaryBroker",
           "log.directory.LocalMachine",
           "server.KafkaVolumes",
           "server.VolumeId",
           // Files that only programs write.
-          "cli.VerifyCheckCommand",
-          "cli.VerifyRunCommand",
+          "cli.verify.VerifyCheckCommand",
+          "cli.verify.VerifyRunCommand",
           "cli.setup.Keytool",
           "cluster.NodeAddressFile",
           "metadata.file.NioMetadataDirectory",
@@ -55,6 +55,6 @@ final class UserFilesTest {
                     use.getOriginOwner().getName().replaceAll("^io\\.millrace\\.|\\$.*", "")));
 
     // then
-    assertThat(readers).contains("model.UserText").isSubsetOf(READERS);
+    assertThat(readers).contains("model.system.UserText").isSubsetOf(READERS);
   }
 }

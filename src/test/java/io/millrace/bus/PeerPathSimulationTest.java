@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.request.RelayEnvelope;
 import io.millrace.model.NodeId;
-import io.millrace.model.PeerTraffic;
+import io.millrace.model.status.PeerTraffic;
 import io.millrace.testing.Seeds;
 import io.millrace.testing.SimulatedTime;
 import java.nio.ByteBuffer;

@@ -4,6 +4,7 @@ import static io.millrace.cli.CommandBroker.numbers;
 import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.common.ExitCode;
 import io.millrace.testing.Http;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;

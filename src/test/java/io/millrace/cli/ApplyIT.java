@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
+import io.millrace.cli.common.ExitCode;
 import io.millrace.testing.LongRun;
 import io.millrace.testing.TestAccess;
 import java.io.IOException;

@@ -14,13 +14,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A broker, and commands that are told its address. */
-final class CommandBroker implements AutoCloseable {
+public final class CommandBroker implements AutoCloseable {
   private final Server server;
 
   /**
    * @param more names and values of other settings
    */
-  CommandBroker(Path data, String... more) {
+  public CommandBroker(Path data, String... more) {
     // Deletions must not warn just because this machine's disk is nearly full.
     server =
         Server.open(
@@ -31,7 +31,7 @@ final class CommandBroker implements AutoCloseable {
                     more)));
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + server.port(Listener.TCP);
   }
 
@@ -43,7 +43,7 @@ final class CommandBroker implements AutoCloseable {
     return Http.at(http());
   }
 
-  String http() {
+  public String http() {
     return "127.0.0.1:" + server.port(Listener.HTTP);
   }
 
@@ -52,7 +52,7 @@ final class CommandBroker implements AutoCloseable {
   }
 
   /** Runs a command, however it ends. */
-  CommandResult talk(String... words) {
+  public CommandResult talk(String... words) {
     return TerminalRun.result(withAddress(words));
   }
 
@@ -61,12 +61,12 @@ final class CommandBroker implements AutoCloseable {
   }
 
   /** Runs a command that must succeed with this input. */
-  void pass(byte[] input, String... words) {
+  public void pass(byte[] input, String... words) {
     talk(input, words).succeeded();
   }
 
   /** What a command prints that must succeed. */
-  String done(String... words) {
+  public String done(String... words) {
     return new String(talk(words).succeeded(), StandardCharsets.UTF_8);
   }
 
@@ -87,7 +87,7 @@ final class CommandBroker implements AutoCloseable {
   }
 
   /** The values of a topic's records, a line each. */
-  String values(String topic, String... options) {
+  public String values(String topic, String... options) {
     return done(
         Stream.concat(Stream.of("consume", topic, "--format", "raw"), Stream.of(options))
             .toArray(String[]::new));
@@ -98,7 +98,7 @@ final class CommandBroker implements AutoCloseable {
     return IntStream.range(from, to).mapToObj(i -> "n" + i + "\n").collect(Collectors.joining());
   }
 
-  static byte[] utf8(String text) {
+  public static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 

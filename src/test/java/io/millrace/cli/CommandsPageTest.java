@@ -3,6 +3,7 @@ package io.millrace.cli;
 import static io.millrace.testing.GeneratedPage.escape;
 import static java.util.stream.Collectors.joining;
 
+import io.millrace.cli.common.ClientOptions;
 import io.millrace.testing.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Path;

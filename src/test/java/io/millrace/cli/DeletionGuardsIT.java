@@ -3,6 +3,7 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.cli.common.AdminSession;
 import io.millrace.client.Admin;
 import io.millrace.client.SettingsAdmin;
 import io.millrace.endpoint.Listener;

@@ -3,6 +3,7 @@ package io.millrace.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.common.ExitCode;
 import io.millrace.client.BlockingConsumer;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Subscription;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.records.ConsumeCommand;
 import io.millrace.client.BlockingConsumer;
 import io.millrace.client.Subscription;
 import java.io.IOException;

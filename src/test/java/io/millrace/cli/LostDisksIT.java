@@ -3,6 +3,7 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.cli.common.ExitCode;
 import io.millrace.endpoint.Listener;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.common.AdminSession;
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.JobWorker;
 import io.millrace.client.ProducerRecord;

@@ -8,6 +8,7 @@ import static io.millrace.cli.CommandBroker.numbers;
 import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.common.ExitCode;
 import io.millrace.log.NioDisk;
 import io.millrace.model.image.TierPointer;
 import io.millrace.record.KeyHash;

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.common.ExitCode;
 import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,11 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.common.CommandVariables;
+import io.millrace.cli.node.LogExportCommand;
+import io.millrace.cli.records.ConsumeCommand;
+import io.millrace.cli.records.HistoryCommand;
+import io.millrace.cli.records.LatestCommand;
 import io.millrace.server.StartChecks;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -21,7 +26,7 @@ public final class TerminalRun {
   private TerminalRun() {}
 
   /** The commands that these words need, none of which starts a broker. */
-  static CommandLine commandLine(String... words) {
+  public static CommandLine commandLine(String... words) {
     return MillraceCommand.commandLine(
         (file, flags) -> {
           throw new AssertionError("no broker is to start");
@@ -37,7 +42,7 @@ public final class TerminalRun {
   }
 
   /** Runs a command with these variables. */
-  static CommandResult result(Map<String, String> environment, String... words) {
+  public static CommandResult result(Map<String, String> environment, String... words) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     StringWriter err = new StringWriter();
     PrintWriter text = new PrintWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));

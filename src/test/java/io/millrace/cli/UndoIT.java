@@ -4,6 +4,7 @@ import static io.millrace.cli.CommandBroker.numbers;
 import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.common.ExitCode;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;

@@ -2,11 +2,11 @@ package io.millrace.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.model.DiskHang;
-import io.millrace.model.DiskLatency;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.status.DiskHang;
+import io.millrace.model.status.DiskLatency;
 import io.millrace.testing.TestImage;
 import java.util.List;
 import java.util.Map;

@@ -3,12 +3,12 @@ package io.millrace.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.NodeId;
-import io.millrace.model.PeerTraffic;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.status.PeerTraffic;
 import io.millrace.testing.TestImage;
 import java.util.List;
 import java.util.Map;

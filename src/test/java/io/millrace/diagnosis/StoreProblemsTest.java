@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.diagnosis.StoreStatus.Upload;
 import io.millrace.model.NodeId;
-import io.millrace.model.StoreStall;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
@@ -14,6 +13,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TierOwner;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.status.StoreStall;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,10 +3,10 @@ package io.millrace.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.NodeId;
-import io.millrace.model.StrayDirectory;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.status.StrayDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.OpenFiles;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.system.OpenFiles;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

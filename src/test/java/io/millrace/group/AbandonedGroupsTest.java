@@ -2,7 +2,7 @@ package io.millrace.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.model.StateMemory;
+import io.millrace.model.limit.StateMemory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,6 @@ package io.millrace.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.StateMemory;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
@@ -14,6 +13,7 @@ import io.millrace.model.group.GroupRequest.Member;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.group.GroupRequest.Protocol;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.limit.StateMemory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

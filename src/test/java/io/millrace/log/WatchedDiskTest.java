@@ -3,7 +3,7 @@ package io.millrace.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.model.DiskLatency;
+import io.millrace.model.status.DiskLatency;
 import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
-import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ControllerCommand;
@@ -23,6 +22,7 @@ import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorImage.PartitionEnd;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.PromotionTerms;
+import io.millrace.model.status.RecordLoss;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

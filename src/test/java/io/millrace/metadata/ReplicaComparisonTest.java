@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
-import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicName;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
@@ -13,6 +12,7 @@ import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.status.RecordLoss;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

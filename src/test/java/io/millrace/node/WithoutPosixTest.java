@@ -6,7 +6,7 @@ import io.millrace.log.AtomicFile;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.directory.NodeManifest;
-import io.millrace.model.Windows;
+import io.millrace.model.system.Windows;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

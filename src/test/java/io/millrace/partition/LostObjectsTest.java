@@ -4,7 +4,7 @@ import static io.millrace.partition.TieredReplicas.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.AppendOrigin;
-import io.millrace.model.StoreStall;
+import io.millrace.model.status.StoreStall;
 import io.millrace.tier.InMemoryStore;
 import io.millrace.tier.Manifests;
 import io.millrace.tier.ObjectAudit;

@@ -291,7 +291,7 @@ class ClassArchiveIT {
                 "io.millrace.verticle.replication.ReplicaFetcher",
                 "io.millrace.verticle.replication.ReplicaFetchHandler",
                 "io.millrace.endpoint.kafka.records.ProduceHandler",
-                "io.millrace.cli.ConsumeCommand"))
+                "io.millrace.cli.records.ConsumeCommand"))
         .allMatch(printed::contains);
   }
 

@@ -2,7 +2,7 @@ package io.millrace.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.model.Windows;
+import io.millrace.model.system.Windows;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

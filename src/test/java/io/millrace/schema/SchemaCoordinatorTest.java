@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordinator.TransactionEntry;
-import io.millrace.model.StateMemory;
+import io.millrace.model.limit.StateMemory;
 import io.millrace.model.schema.SchemaBasis;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SchemaError;

@@ -1,7 +1,7 @@
 package io.millrace.schema;
 
 import io.millrace.coordinator.CoordinatorResult;
-import io.millrace.model.StateMemory;
+import io.millrace.model.limit.StateMemory;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SchemaReply;
 import io.millrace.model.schema.SchemaRequest;

@@ -3,7 +3,7 @@ package io.millrace.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Workers;
-import io.millrace.model.Permits;
+import io.millrace.model.limit.Permits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StateMemory;
 import io.millrace.model.TopicId;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.limit.StateMemory;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionPartition;
 import io.millrace.model.transaction.TransactionReply;

@@ -1,6 +1,6 @@
 package io.millrace.access.login;
 
-import io.millrace.model.Backoff;
+import io.millrace.model.limit.Backoff;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

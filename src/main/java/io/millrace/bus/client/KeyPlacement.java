@@ -1,11 +1,11 @@
 package io.millrace.bus.client;
 
-import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
+import io.millrace.model.collection.Buffers;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.TopicSplits;
 import io.millrace.record.KeyHash;

@@ -9,8 +9,8 @@ import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.model.NodeId;
-import io.millrace.model.PeerTraffic;
 import io.millrace.model.ReplyRoute;
+import io.millrace.model.status.PeerTraffic;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.millrace.bus.report;
 
 import io.millrace.bus.client.BusNodeReportClient;
-import io.millrace.model.DiskHang;
 import io.millrace.model.NodeId;
+import io.millrace.model.status.DiskHang;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;

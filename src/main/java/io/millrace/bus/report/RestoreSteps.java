@@ -1,9 +1,9 @@
 package io.millrace.bus.report;
 
-import io.millrace.model.Buffers;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.collection.Buffers;
 import io.millrace.model.image.TopicSplits;
 import io.millrace.model.restore.CopiedLog;
 import io.millrace.model.restore.CopyOrder;

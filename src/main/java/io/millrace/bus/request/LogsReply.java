@@ -1,9 +1,9 @@
 package io.millrace.bus.request;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.LogDescription;
 import io.millrace.model.PartitionId;
 import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.status.LogDescription;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

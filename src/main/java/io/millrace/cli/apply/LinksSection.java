@@ -1,7 +1,7 @@
 package io.millrace.cli.apply;
 
 import io.millrace.client.Admin;
-import io.millrace.model.JsonMap;
+import io.millrace.model.collection.JsonMap;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicSettings;

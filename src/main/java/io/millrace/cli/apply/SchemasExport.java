@@ -1,8 +1,8 @@
 package io.millrace.cli.apply;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.JsonMap;
 import io.millrace.model.StreamException;
+import io.millrace.model.collection.JsonMap;
 import io.millrace.schema.format.CompatibilityLevel;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.millrace.cli.apply;
 
 import io.millrace.client.Admin;
 import io.millrace.client.UserDetails;
-import io.millrace.model.UserText;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.User;
+import io.millrace.model.system.UserText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.millrace.cli.setup;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.UserText;
+import io.millrace.model.system.UserText;
 import io.millrace.tls.PemKeyPair;
 import java.io.IOException;
 import java.nio.file.Files;

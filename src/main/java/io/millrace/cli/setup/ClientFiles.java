@@ -5,9 +5,9 @@ import static io.millrace.model.config.ListenerSettings.KAFKA_PORT;
 import static io.millrace.model.config.ListenerSettings.TCP_PORT;
 import static java.util.stream.Collectors.joining;
 
-import io.millrace.model.UserText;
 import io.millrace.model.access.User;
 import io.millrace.model.config.Setting;
+import io.millrace.model.system.UserText;
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.io.StringReader;

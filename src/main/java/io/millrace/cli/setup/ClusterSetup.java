@@ -5,9 +5,9 @@ import static io.millrace.model.config.ListenerSettings.TCP_PORT;
 
 import io.millrace.cli.setup.Authority.Kind;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.ShellCommand;
 import io.millrace.model.StreamException;
-import io.millrace.model.UserText;
+import io.millrace.model.system.ShellCommand;
+import io.millrace.model.system.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

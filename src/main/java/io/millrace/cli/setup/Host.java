@@ -1,8 +1,8 @@
 package io.millrace.cli.setup;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.ShellCommand;
 import io.millrace.model.StreamException;
+import io.millrace.model.system.ShellCommand;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.Locale;

@@ -2,8 +2,8 @@ package io.millrace.cli.setup;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.UserText;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.system.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

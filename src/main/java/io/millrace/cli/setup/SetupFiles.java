@@ -29,7 +29,7 @@ final class SetupFiles {
     return new BigInteger(SECRET_BITS, RANDOM).toString(Character.MAX_RADIX);
   }
 
-  /** A way of {@link io.millrace.model.UserText} to read a file. */
+  /** A way of {@link io.millrace.model.system.UserText} to read a file. */
   @FunctionalInterface
   interface Reader {
     String read(Path file) throws IOException;

@@ -2,11 +2,11 @@ package io.millrace.endpoint.access;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.UserText;
 import io.millrace.model.access.BearerToken;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.system.UserText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,12 +1,12 @@
 package io.millrace.endpoint.admin;
 
-import io.millrace.model.ShellCommand;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.system.ShellCommand;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;

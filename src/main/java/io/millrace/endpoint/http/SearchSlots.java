@@ -1,8 +1,8 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Permits;
 import io.millrace.model.StreamException;
+import io.millrace.model.limit.Permits;
 
 /**
  * The searches for records that run on this node: two at a time for each client, while some more

@@ -1,6 +1,6 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.model.Permits;
+import io.millrace.model.limit.Permits;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.Executor;

@@ -2,10 +2,10 @@ package io.millrace.link.kafka;
 
 import io.millrace.link.Source;
 import io.millrace.link.SourceException;
-import io.millrace.model.Lists;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
+import io.millrace.model.collection.Lists;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;

@@ -1,10 +1,10 @@
 package io.millrace.link.kafka;
 
 import io.millrace.link.SourceException;
-import io.millrace.model.UserText;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.link.LagCause;
+import io.millrace.model.system.UserText;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.millrace.link.kafka;
 
 import io.millrace.link.SourceException;
 import io.millrace.link.SourceReply;
-import io.millrace.model.Lists;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.collection.Lists;
 import io.millrace.model.link.LagCause;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

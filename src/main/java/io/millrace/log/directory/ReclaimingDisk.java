@@ -4,7 +4,7 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.DiskFullException;
 import io.millrace.log.ForwardingDisk;
-import io.millrace.model.SpareSpace;
+import io.millrace.model.system.SpareSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

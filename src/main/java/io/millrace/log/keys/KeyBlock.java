@@ -1,9 +1,9 @@
 package io.millrace.log.keys;
 
 import io.millrace.log.ReadOutcome;
-import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.status.KeyIndexStatus.UnreadBatch;
 import io.millrace.record.AbortedBatchFilter;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.Erasure;

@@ -1,6 +1,6 @@
 package io.millrace.log.keys;
 
-import io.millrace.model.StateMemory;
+import io.millrace.model.limit.StateMemory;
 
 /**
  * The division of {@code key.index.memory.bytes}. Keys that leaders have appended and not indexed

@@ -1,14 +1,14 @@
 package io.millrace.log.keys;
 
 import io.millrace.log.KeyIndexFolder;
-import io.millrace.model.KeyIndexStatus;
 import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StateMemory;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.limit.StateMemory;
 import io.millrace.model.memory.Budget;
 import io.millrace.model.memory.MemoryPlan;
+import io.millrace.model.status.KeyIndexStatus;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.millrace.log.segment;
 
 import io.millrace.log.AppendOutcome;
 import io.millrace.log.segment.UndecidedTransactions.Ended;
-import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.model.TicketProducerIds;
+import io.millrace.model.status.LogDescription.ActiveProducer;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.PromotionMarker;
 import io.millrace.record.TransactionMarker;

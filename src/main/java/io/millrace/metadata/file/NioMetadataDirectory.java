@@ -1,10 +1,10 @@
 package io.millrace.metadata.file;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.ResourceShortage;
-import io.millrace.model.SpareSpace;
 import io.millrace.model.StreamException;
-import io.millrace.model.Windows;
+import io.millrace.model.system.ResourceShortage;
+import io.millrace.model.system.SpareSpace;
+import io.millrace.model.system.Windows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

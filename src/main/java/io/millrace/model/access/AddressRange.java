@@ -1,6 +1,6 @@
 package io.millrace.model.access;
 
-import io.millrace.model.IpAddresses;
+import io.millrace.model.system.IpAddresses;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.millrace.model.config;
 
-import io.millrace.model.JsonMap;
+import io.millrace.model.collection.JsonMap;
 import java.util.List;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 package io.millrace.model.control;
 
-import io.millrace.model.RecordLoss;
+import io.millrace.model.status.RecordLoss;
 import java.util.Comparator;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.millrace.model.group;
 
-import io.millrace.model.Buffers;
+import io.millrace.model.collection.Buffers;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

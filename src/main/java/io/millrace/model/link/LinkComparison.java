@@ -1,6 +1,6 @@
 package io.millrace.model.link;
 
-import io.millrace.model.JsonMap;
+import io.millrace.model.collection.JsonMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

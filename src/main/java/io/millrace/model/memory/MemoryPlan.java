@@ -1,9 +1,9 @@
 package io.millrace.model.memory;
 
 import io.millrace.model.Metrics;
-import io.millrace.model.StateMemory;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.limit.StateMemory;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.model.quota;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.IpAddresses;
 import io.millrace.model.StreamException;
+import io.millrace.model.system.IpAddresses;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.stream.Stream;

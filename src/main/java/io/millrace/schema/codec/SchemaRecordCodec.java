@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.coordinator.RecordCodec;
-import io.millrace.model.Buffers;
+import io.millrace.model.collection.Buffers;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.schema.SchemaKey;
 import io.millrace.schema.SchemaKey.Kind;

@@ -2,8 +2,8 @@ package io.millrace.share.state;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StateMemory;
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.limit.StateMemory;
 import io.millrace.model.share.SharePage;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;

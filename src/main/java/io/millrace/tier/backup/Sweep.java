@@ -1,7 +1,7 @@
 package io.millrace.tier.backup;
 
-import io.millrace.model.Lists;
 import io.millrace.model.PartitionId;
+import io.millrace.model.collection.Lists;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TierPointer;

@@ -1,7 +1,7 @@
 package io.millrace.tier.s3;
 
-import io.millrace.model.UserText;
 import io.millrace.model.config.RemoteSettings;
+import io.millrace.model.system.UserText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.millrace.verticle.controller;
 
-import io.millrace.model.DiskHang;
-import io.millrace.model.DiskLatency;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
+import io.millrace.model.status.DiskHang;
+import io.millrace.model.status.DiskLatency;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,13 +1,13 @@
 package io.millrace.verticle.controller;
 
-import io.millrace.model.DiskHang;
-import io.millrace.model.DiskLatency;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.model.status.DiskHang;
+import io.millrace.model.status.DiskLatency;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;

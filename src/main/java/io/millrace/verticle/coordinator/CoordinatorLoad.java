@@ -1,7 +1,7 @@
 package io.millrace.verticle.coordinator;
 
 import io.millrace.coordinator.Coordinator;
-import io.millrace.model.Permits;
+import io.millrace.model.limit.Permits;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

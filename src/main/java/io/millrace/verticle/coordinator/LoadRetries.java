@@ -1,6 +1,6 @@
 package io.millrace.verticle.coordinator;
 
-import io.millrace.model.Backoff;
+import io.millrace.model.limit.Backoff;
 import java.util.concurrent.TimeUnit;
 
 /**

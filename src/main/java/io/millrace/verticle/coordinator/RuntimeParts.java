@@ -1,9 +1,9 @@
 package io.millrace.verticle.coordinator;
 
 import io.millrace.coordinator.Coordinator;
-import io.millrace.model.Permits;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.limit.Permits;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

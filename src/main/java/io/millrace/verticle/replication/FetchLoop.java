@@ -1,8 +1,8 @@
 package io.millrace.verticle.replication;
 
-import io.millrace.model.ByteRateLimit;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.limit.ByteRateLimit;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -1,10 +1,10 @@
 package io.millrace.verticle.replication;
 
 import io.millrace.bus.TypedBus;
-import io.millrace.model.ByteRateLimit;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.limit.ByteRateLimit;
 import java.util.function.LongSupplier;
 
 /**

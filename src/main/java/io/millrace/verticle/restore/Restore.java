@@ -2,12 +2,12 @@ package io.millrace.verticle.restore;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
-import io.millrace.model.Lists;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.collection.Lists;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.TierChange;

@@ -2,13 +2,13 @@ package io.millrace.verticle.shard;
 
 import io.millrace.bus.Admission;
 import io.millrace.log.scrub.ScrubCycle;
-import io.millrace.model.ByteRateLimit;
-import io.millrace.model.OpenFiles;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
+import io.millrace.model.limit.ByteRateLimit;
 import io.millrace.model.memory.MemoryPlan;
+import io.millrace.model.system.OpenFiles;
 import io.millrace.partition.MessageIdMemory;
 import io.millrace.verticle.replication.FetchWindows;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.bus.client.NodeClients;
-import io.millrace.model.StateMemory;
+import io.millrace.model.limit.StateMemory;
 import java.util.function.Supplier;
 
 /**

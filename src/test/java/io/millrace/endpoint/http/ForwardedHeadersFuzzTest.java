@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.millrace.endpoint.HttpPeer;
-import io.millrace.model.IpAddresses;
+import io.millrace.model.system.IpAddresses;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -2,12 +2,12 @@ package io.millrace.endpoint.session;
 
 import io.millrace.bus.client.KeyClient;
 import io.millrace.bus.client.LatestRecord;
-import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyOffsets;
 import io.millrace.model.KeyPage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.collection.Buffers;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.keys.RowBatches;

@@ -2,7 +2,7 @@ package io.millrace.log.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.model.StateMemory;
+import io.millrace.model.limit.StateMemory;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;

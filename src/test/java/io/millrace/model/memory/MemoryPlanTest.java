@@ -2,8 +2,8 @@ package io.millrace.model.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.model.StateMemory;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.limit.StateMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

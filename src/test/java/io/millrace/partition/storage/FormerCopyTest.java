@@ -11,8 +11,8 @@ import static io.millrace.partition.storage.StorageNode.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.directory.KeptDirectories;
-import io.millrace.model.StrayDirectory;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.status.StrayDirectory;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

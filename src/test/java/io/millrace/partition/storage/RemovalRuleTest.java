@@ -6,7 +6,7 @@ import static io.millrace.partition.storage.StorageNode.OTHER;
 import static io.millrace.partition.storage.StorageNode.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.model.StrayDirectory;
+import io.millrace.model.status.StrayDirectory;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

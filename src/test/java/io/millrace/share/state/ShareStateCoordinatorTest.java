@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StateMemory;
 import io.millrace.model.TopicId;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.group.ShareOffset;
 import io.millrace.model.group.ShareProgress;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.DeletedTopics;
+import io.millrace.model.limit.StateMemory;
 import io.millrace.model.share.SharePage;
 import io.millrace.model.share.ShareStateReply.Loaded;
 import io.millrace.model.share.ShareStateRequest;

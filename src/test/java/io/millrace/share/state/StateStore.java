@@ -1,8 +1,8 @@
 package io.millrace.share.state;
 
 import io.millrace.coordinator.CoordinatorResult;
-import io.millrace.model.StateMemory;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.limit.StateMemory;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;
 import java.nio.ByteBuffer;

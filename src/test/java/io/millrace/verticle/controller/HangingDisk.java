@@ -1,6 +1,6 @@
 package io.millrace.verticle.controller;
 
-import io.millrace.model.DiskLatency;
+import io.millrace.model.status.DiskLatency;
 import io.millrace.testing.SimulatedTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

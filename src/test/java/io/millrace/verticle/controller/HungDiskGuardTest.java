@@ -2,7 +2,6 @@ package io.millrace.verticle.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.model.DiskHang;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -13,6 +12,7 @@ import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.QuorumImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.status.DiskHang;
 import io.millrace.testing.SimulatedTime;
 import io.millrace.testing.TestImage;
 import io.vertx.core.Future;

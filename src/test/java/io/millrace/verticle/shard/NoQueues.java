@@ -1,6 +1,6 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.model.StateMemory;
+import io.millrace.model.limit.StateMemory;
 
 /** The environment of a shard in a test that has no queues. */
 public final class NoQueues {

@@ -2,8 +2,8 @@ package io.millrace.endpoint.session.cursor;
 
 import io.millrace.filter.Filtered;
 import io.millrace.filter.RowChanges;
-import io.millrace.model.Buffers;
 import io.millrace.model.KeyOffsets;
+import io.millrace.model.collection.Buffers;
 import io.millrace.record.RecordReader;
 import io.millrace.record.StoredRecords;
 import io.vertx.core.Future;

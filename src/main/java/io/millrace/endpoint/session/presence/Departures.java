@@ -3,7 +3,7 @@ package io.millrace.endpoint.session.presence;
 import io.millrace.bus.presence.NodePresence;
 import io.millrace.bus.presence.RowWrites;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.model.Permits;
+import io.millrace.model.limit.Permits;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import org.slf4j.Logger;

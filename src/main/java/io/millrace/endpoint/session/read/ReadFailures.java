@@ -7,10 +7,10 @@ import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.LatestRows;
 import io.millrace.endpoint.session.cursor.LeaderChange;
 import io.millrace.endpoint.session.cursor.StreamCursor;
-import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.limit.Backoff;
 import io.millrace.record.ReadResult;
 
 /**

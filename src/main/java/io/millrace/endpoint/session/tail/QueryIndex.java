@@ -3,7 +3,7 @@ package io.millrace.endpoint.session.tail;
 import io.millrace.filter.FilterIndex;
 import io.millrace.filter.Query;
 import io.millrace.filter.RecordFields;
-import io.millrace.model.SmallSets;
+import io.millrace.model.collection.SmallSets;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.RecordReader;
 import java.util.HashMap;

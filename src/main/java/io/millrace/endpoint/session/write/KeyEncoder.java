@@ -1,9 +1,9 @@
 package io.millrace.endpoint.session.write;
 
 import io.millrace.endpoint.session.RecordSchemas;
-import io.millrace.model.Buffers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.collection.Buffers;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.record.RecordHeader;

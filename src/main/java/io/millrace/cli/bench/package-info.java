@@ -1,0 +1,7 @@
+/**
+ * The benchmarks.
+ *
+ * <p>Threading: a command runs on the main thread and waits there for what it starts.
+ */
+@org.jspecify.annotations.NullMarked
+package io.millrace.cli.bench;

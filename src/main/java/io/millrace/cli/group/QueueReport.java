@@ -1,0 +1,117 @@
+package io.millrace.cli.group;
+
+import io.millrace.cli.common.Escapes;
+import io.millrace.cli.common.Table;
+import io.millrace.client.GroupDetails;
+import io.millrace.model.share.QueueDescription;
+import io.millrace.model.share.QueuePartition;
+import io.millrace.model.share.ShareCounts;
+import io.millrace.model.share.ShareStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The figures of queues as text. */
+public final class QueueReport {
+  private static final String UNKNOWN = "-";
+
+  private QueueReport() {}
+
+  public static List<String> list(List<QueueDescription> queues) {
+    Table table = table("QUEUE", "TOPICS", "MEMBERS");
+    for (QueueDescription queue : queues) {
+      row(
+          table,
+          queue.partitions(),
+          queue.group(),
+          queue.topics().isEmpty() ? UNKNOWN : String.join(",", queue.topics()),
+          queue.memberCount());
+    }
+    return table.lines();
+  }
+
+  public static List<String> describe(QueueDescription queue) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "queue %s: %s, %s"
+            .formatted(
+                Escapes.show(queue.group()),
+                queue.state(),
+                queue.memberCount() == 1 ? "1 member" : queue.memberCount() + " members"));
+    lines.addAll(settings(queue.settings()));
+    lines.add("");
+    if (queue.partitions().isEmpty()) {
+      lines.add("no worker has asked for records yet");
+      return lines;
+    }
+    Table table = table("TOPIC", "PARTITION", "START", "END");
+    List<String> notes = new ArrayList<>();
+    for (QueuePartition each : queue.partitions()) {
+      ShareStatus status = each.status();
+      row(
+          table,
+          List.of(each),
+          each.partition().topic(),
+          each.partition().partition(),
+          GroupReport.text(status.startOffset()),
+          GroupReport.text(status.logEndOffset()));
+      (each.isKnown() ? status.obstacles().values() : List.of(each.failure()))
+          .forEach(note -> notes.add(each.partition() + ": " + Escapes.show(note)));
+    }
+    lines.addAll(table.lines());
+    lines.addAll(notes);
+    return lines;
+  }
+
+  static List<String> members(GroupDetails group) {
+    Table table = new Table("MEMBER", "CLIENT", "HOST", "PARTITIONS");
+    group
+        .members()
+        .forEach(
+            each ->
+                table.row(
+                    each.memberId(), each.clientId(), each.clientHost(), each.assignment().size()));
+    return group.members().isEmpty()
+        ? List.of()
+        : Stream.concat(Stream.of(""), table.lines().stream()).toList();
+  }
+
+  public static List<String> settings(Map<String, String> settings) {
+    return settings.entrySet().stream()
+        .map(each -> "  " + Escapes.show(each.getKey() + "=" + each.getValue()))
+        .toList();
+  }
+
+  private static Table table(String... first) {
+    return new Table(
+        Stream.concat(
+                Stream.of(first),
+                Stream.of("WAITING", "WITHHELD", "LOCKED", "DELAYED", "DEAD", "OLDEST"))
+            .toArray(String[]::new));
+  }
+
+  /** Records on their way to the dead-letter topic count as dead. */
+  private static void row(Table table, List<QueuePartition> partitions, Object... first) {
+    boolean isKnown = partitions.stream().allMatch(QueuePartition::isKnown);
+    ShareCounts counts = QueueDescription.countsOf(partitions);
+    Stream<Object> figures =
+        Stream.of(
+            counts.waiting(),
+            counts.withheld(),
+            counts.locked(),
+            counts.delayed(),
+            counts.dead() + counts.moving(),
+            counts.waiting() == 0 ? UNKNOWN : age(QueueDescription.behindMsOf(partitions)));
+    table.row(
+        Stream.concat(Stream.of(first), figures.map(each -> isKnown ? each : UNKNOWN)).toArray());
+  }
+
+  private static String age(long ms) {
+    return ms < 0
+        ? UNKNOWN
+        : Duration.ofSeconds(ms / 1_000).toString().substring(2).toLowerCase(Locale.ROOT);
+  }
+}

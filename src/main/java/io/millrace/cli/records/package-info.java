@@ -1,0 +1,7 @@
+/**
+ * The commands that write, read and erase records.
+ *
+ * <p>Threading: a command runs on the main thread and waits there for what it starts.
+ */
+@org.jspecify.annotations.NullMarked
+package io.millrace.cli.records;

@@ -1,0 +1,7 @@
+/**
+ * The commands for backups, restores and the trash.
+ *
+ * <p>Threading: a command runs on the main thread and waits there for what it starts.
+ */
+@org.jspecify.annotations.NullMarked
+package io.millrace.cli.restore;

@@ -1,8 +1,0 @@
-package io.millrace.model;
-
-/**
- * The progress of a replica that downloads the beginning of its log from the object store.
- *
- * @param problem why it does not advance; empty if it does
- */
-public record DownloadStatus(TopicPartition partition, long offsetsLeft, String problem) {}

@@ -1,0 +1,7 @@
+/**
+ * What nodes know of their disks, logs and connections.
+ *
+ * <p>Threading: as each class says.
+ */
+@org.jspecify.annotations.NullMarked
+package io.millrace.model.status;
