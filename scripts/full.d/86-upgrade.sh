@@ -15,7 +15,8 @@ source scripts/lib/local-run.sh
 source scripts/lib/queue-run.sh
 source scripts/lib/released.sh
 
-readonly RELEASE=$LAST_RELEASE TOPIC=upgrade JOBS=6000
+readonly RELEASE=$LAST_RELEASE TOPIC=upgrade
+readonly JOBS=40000 # QueueHistory needs several jobs for each of the 10,000 keys.
 current=$PWD/target/millrace.jar
 
 # run_as JAR I: starts node I, after a clean stop if it runs, and waits until everything is whole.

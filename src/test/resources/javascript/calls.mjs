@@ -68,7 +68,7 @@ async function should(name, body, options = {}) {
     send(text) {
       const message = JSON.parse(text);
       if (message.type !== 'placeRecords') return void sent.push(message);
-      queueMicrotask(() => answer(message, { type: 'recordsPlaced', producer: 'p', partitions: message.records.map(() => 0), batchBytes: 1 << 20, recordBytes: 1 << 20 }));
+      queueMicrotask(() => answer(message, { type: 'recordsPlaced', producer: 'p', partitions: message.records.map(() => 0), batchBytes: 1 << 20, recordBytes: 16 }));
     }
     close() {}
   }
@@ -199,9 +199,7 @@ await should('keep the order of sends that are encoded out of order', async ({ c
   }
   answer(sent[0], STORED);
   await turn();
-  answer(sent[1], { type: 'produced', results: [{ baseOffset: '1', count: 1 }] });
-  await turn();
-  assert.deepEqual(sent.flatMap(({ records, batches }) => records ?? batches[0].records).map(({ value }) => value), ['a', 'plain', 'b']);
+  assert.deepEqual(sent.flatMap(({ batches }) => batches[0].records).map(({ value }) => value), ['a', 'plain', 'b']);
   assert.deepEqual(calls, ['done', 'INVALID_RECORD', 'waiting', 'waiting']);
 });
 

@@ -24,7 +24,7 @@ async function scripted() {
     send(text) {
       const { type, requestId, records } = sent[sent.push(JSON.parse(text)) - 1];
       if (type !== 'placeRecords') return;
-      queueMicrotask(() => tell({ type: 'recordsPlaced', requestId, producer: 'p', partitions: records.map(() => 0), batchBytes: 1 << 20, recordBytes: 1 << 20 }));
+      queueMicrotask(() => tell({ type: 'recordsPlaced', requestId, producer: 'p', partitions: records.map(() => 0), batchBytes: 1 << 20, recordBytes: 16 }));
     }
     close = () => queueMicrotask(() => this.onclose?.({ code: 1000 }));
   }

@@ -185,8 +185,7 @@ public final class BrokerDecisions {
   /**
    * Changes the number of replicas that the partitions of a topic are to have.
    *
-   * @return refused with UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICATION_FACTOR or
-   *     UNSUPPORTED_VERSION
+   * @return refused with UNKNOWN_TOPIC_OR_PARTITION or INVALID_REPLICATION_FACTOR
    */
   public Decision<TopicImage> alterReplicationFactor(TopicName topic, int factor) {
     return afterFailover(

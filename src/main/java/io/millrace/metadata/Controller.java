@@ -252,8 +252,8 @@ public final class Controller {
    * Changes broker settings; an empty text removes a value.
    *
    * @param node empty for the cluster
-   * @return how many values change; refused with INVALID_CONFIG, BROKER_NOT_FOUND,
-   *     UNSUPPORTED_VERSION or POLICY_VIOLATION
+   * @return how many values change; refused with INVALID_CONFIG, BROKER_NOT_FOUND or
+   *     POLICY_VIOLATION
    */
   public Decision<Integer> alterBrokerSettings(
       Optional<NodeId> node, Map<String, String> changes, boolean validateOnly) {
@@ -265,8 +265,7 @@ public final class Controller {
   /**
    * Changes users or ACLs.
    *
-   * @return how many changed; refused with UNSUPPORTED_VERSION while some broker does not know
-   *     them, or POLICY_VIOLATION
+   * @return how many changed; refused with POLICY_VIOLATION
    */
   public Decision<Integer> changeAccess(AccessChange change) {
     return decide(withinBudget(access.change(latest.cluster(), change)));
@@ -276,7 +275,7 @@ public final class Controller {
    * Stores a disconnect. A full state budget must not prevent a ban, so they have a limit of their
    * own.
    *
-   * @return their number; refused with UNSUPPORTED_VERSION while some broker does not know them
+   * @return their number
    */
   public Decision<Integer> storeDisconnects(List<Disconnect> disconnects) {
     return decide(access.storeDisconnects(disconnects));
@@ -310,8 +309,7 @@ public final class Controller {
   /**
    * Changes what the cluster knows of its object store.
    *
-   * @return the number of records; refused with UNSUPPORTED_VERSION, POLICY_VIOLATION, or as the
-   *     creation of a topic is
+   * @return the number of records; refused with POLICY_VIOLATION, or as the creation of a topic is
    */
   public Decision<Integer> changeTier(TierChange change) {
     RuleResult<Integer> result = tiers.change(latest, change);

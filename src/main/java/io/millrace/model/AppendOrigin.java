@@ -26,7 +26,7 @@ public enum AppendOrigin {
   DEAD_LETTERS,
   /** An endpoint: clients' writes with message ids, under a {@link MessageIdProducers} id. */
   MESSAGE_IDS,
-  /** An erasure, whose marker no client can write. It is sent only once all nodes know it. */
+  /** An erasure, whose marker no client can write. */
   ERASURE,
 
   /**

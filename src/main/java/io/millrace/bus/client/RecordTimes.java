@@ -52,7 +52,6 @@ public final class RecordTimes {
   /**
    * The start of a search.
    *
-   * @param isolation COMMITTED only once all nodes know transactions
    * @param dueUntilMs a due time of the record between its timestamp and this counts as its time; 0
    *     to read none
    */

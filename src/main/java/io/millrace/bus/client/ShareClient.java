@@ -10,8 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * The interface of endpoints to the partitions of queues. It checks no rights. Every request is
- * answered exactly once, at the latest one tick after its deadline, and with UNSUPPORTED_VERSION
- * until all nodes know queues.
+ * answered exactly once, at the latest one tick after its deadline.
  *
  * <p>Threading: one client per event loop; called and calling back on that loop. A reply may come
  * before the call returns.

@@ -7,8 +7,7 @@ import io.millrace.model.NodeId;
 import java.util.function.Consumer;
 
 /**
- * The interface of a node's feeds to the sieves that other nodes keep for them. Use it only once
- * all nodes know sieves.
+ * The interface of a node's feeds to the sieves that other nodes keep for them.
  *
  * <p>Threading: one client per event loop; called and calling back on that loop. A reply may come
  * before the call returns.

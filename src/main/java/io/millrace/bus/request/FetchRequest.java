@@ -49,9 +49,7 @@ public record FetchRequest(
    * @param maxBytes the maximum number of bytes from this partition
    * @param fromFollower whether this node's replica may answer although another node leads
    *     (KIP-392); a client of the whole cluster asks it only while it is in sync
-   * @param isolation which records of transactions the reader wants; COMMITTED is sent to other
-   *     nodes, so only once all know transactions
-   * @param hint only once all nodes know key histories
+   * @param isolation which records of transactions the reader wants
    */
   public record Entry(
       PartitionId partition,

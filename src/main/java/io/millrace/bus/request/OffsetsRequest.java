@@ -50,8 +50,7 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
    *     not above {@code leaderEpoch} (KIP-101, KIP-320), or the start of the first epoch if all
    *     are above it
    * @param leaderEpoch for END_OF_EPOCH, else -1
-   * @param isolation COMMITTED for a lookup that ends at the last stable offset; sent to other
-   *     nodes, so only once all know transactions
+   * @param isolation COMMITTED for a lookup that ends at the last stable offset
    */
   public record Entry(
       PartitionId partition, long timestampMs, int leaderEpoch, Isolation isolation) {

@@ -165,8 +165,7 @@ public final class AccessAdministration {
    * Refuses a new ACL that would not hold on every node. One that allows a host name is accepted,
    * as in Kafka: it lets nobody in.
    *
-   * @throws StreamException INVALID_REQUEST, POLICY_VIOLATION on an open node, or
-   *     UNSUPPORTED_VERSION during an upgrade
+   * @throws StreamException INVALID_REQUEST, or POLICY_VIOLATION on an open node
    */
   public void requireEffective(Acl acl) {
     if (control.image().access().acls().contains(acl)) {

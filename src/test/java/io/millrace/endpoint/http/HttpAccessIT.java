@@ -37,7 +37,7 @@ class HttpAccessIT {
           "GET /v1/connections",
           "{\"count\":0,\"connections\":[],\"missing\":[],\"issuer\":\"ann\"}",
           "DELETE /v1/connections",
-          "{\"disconnected\":0,\"stored\":false,\"missing\":[],\"issuer\":\"ann\"}",
+          "{\"disconnected\":0,\"stored\":true,\"missing\":[],\"issuer\":\"ann\"}",
           "/v1/events",
           "{\"events\":[]}",
           "/v1/transactions/open",
