@@ -17,6 +17,7 @@
 #
 # Environment:  ROUNDS (3)   WARM_UP_SECONDS (25; 10 over TCP)   MEASURED_SECONDS (5)   RESULTS (target/clients/results.tsv)
 #               NODES (1; over TCP, up to three of them keep replicas)   FSYNC_MS (0: whole milliseconds that each fsync takes longer)
+#               CLIENT_HEAP (1g; each producer may take 32 MiB of it)
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 case ${1:-} in
@@ -58,7 +59,7 @@ fi
 if [[ $other = kafka ]]; then
   classes=$work/classes:$kafka_libraries/kafka-clients-4.4.0.jar:$root/target/millrace.jar
   javac -proc:none -cp "$classes" -d "$work/classes" "$root/scripts/bench/programs/TcpClients.java"
-  program=(java -Xms1g -Xmx1g -XX:+UseSerialGC -cp "$classes" TcpClients)
+  program=(java "-Xms${CLIENT_HEAP:-1g}" "-Xmx${CLIENT_HEAP:-1g}" -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -cp "$classes" TcpClients)
   kafka_settings=log.segment.delete.delay.ms=0 start_kafka
   start_client kafka "${program[@]}" "$(IFS=, && echo "${pids[*]}")" "$bootstrap"
   start_millrace
