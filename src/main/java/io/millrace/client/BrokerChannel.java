@@ -365,6 +365,9 @@ final class BrokerChannel {
       if (wasGreeting) {
         onLoginRefused(refusal);
       }
+    } else if (wasGreeting && refusal.code() == ErrorCode.UNSUPPORTED_VERSION) {
+      lastFailure = refusal;
+      connection.onLockedOut(refusal);
     } else if (wasTooSlow) {
       lastFailure =
           new StreamException(

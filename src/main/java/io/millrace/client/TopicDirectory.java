@@ -118,6 +118,12 @@ final class TopicDirectory {
 
   private void onFailure(List<String> asked, StreamException failure) {
     asking = false;
+    if (failure.code() == ErrorCode.UNSUPPORTED_VERSION) {
+      asked.forEach(wanted::remove);
+      asked.forEach(topic -> topics.onHopeless(topic, failure));
+      again(wanted.isEmpty());
+      return;
+    }
     asked.forEach(topic -> lastFailures.put(topic, failure));
     again(false);
   }

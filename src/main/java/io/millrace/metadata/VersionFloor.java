@@ -2,11 +2,14 @@ package io.millrace.metadata;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
+import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,45 +46,63 @@ public final class VersionFloor {
     return image.metadataVersion() < Feature.OLDEST_VERSION;
   }
 
-  /** The reason why a node cannot run beside the brokers of an older release. */
-  public static StreamException refusal(ClusterImage image) {
+  /**
+   * The reason why a node cannot run beside the brokers of an older release.
+   *
+   * @param older one of them, if it is known
+   */
+  public static StreamException refusal(ClusterImage image, Optional<NodeId> older) {
+    String cause =
+        older
+            .map(
+                " Node %s still runs an older release, or has a lower metadata.version.max."
+                    ::formatted)
+            .orElse("");
     return new StreamException(
         ErrorCode.UNSUPPORTED_VERSION,
         ("This cluster uses metadata version %s. A rolling upgrade needs %s. Upgrade to %s first,"
-                + " or stop all nodes and start them with this release.")
-            .formatted(image.metadataVersion(), Feature.OLDEST_VERSION, Feature.OLDEST_RELEASE));
+                + " or stop all nodes and start them with this release.%s")
+            .formatted(
+                image.metadataVersion(), Feature.OLDEST_VERSION, Feature.OLDEST_RELEASE, cause));
   }
 
   /** Takes a command that has reached this node while it is not the acting controller. */
   public void onCommand(ControllerCommand<?> command) {
-    if (driver.isBelowFloor() && versionOfSender(command) < Feature.OLDEST_VERSION) {
+    Optional<NodeId> older = driver.isBelowFloor() ? olderSender(command) : Optional.empty();
+    if (older.isPresent()) {
       hasHeardOlderBroker = true;
-      onOlderBroker.accept(refusal(driver.committed()));
+      onOlderBroker.accept(refusal(driver.committed(), older));
     }
   }
 
   /** Every running broker sends registrations or heartbeats, so other commands need not count. */
-  private int versionOfSender(ControllerCommand<?> command) {
+  private Optional<NodeId> olderSender(ControllerCommand<?> command) {
     if (command instanceof ControllerCommand.RegisterBroker register) {
-      return register.registration().supportedVersion();
+      return ifOlder(register.registration());
     } else if (command instanceof ControllerCommand.RegisterSyncedBroker register) {
-      return register.registration().supportedVersion();
+      return ifOlder(register.registration());
     } else if (command instanceof ControllerCommand.BrokerHeartbeat heartbeat) {
-      return registeredVersion(heartbeat.request());
+      return ifOlder(heartbeat.request());
     } else if (command instanceof ControllerCommand.BrokerStatus status) {
-      return registeredVersion(status.request());
+      return ifOlder(status.request());
     } else if (command instanceof ControllerCommand.BrokerPositions positions) {
-      return registeredVersion(positions.request());
+      return ifOlder(positions.request());
     }
-    return Feature.OLDEST_VERSION;
+    return Optional.empty();
   }
 
-  private int registeredVersion(HeartbeatRequest heartbeat) {
+  private static Optional<NodeId> ifOlder(BrokerRegistration registration) {
+    return registration.supportedVersion() < Feature.OLDEST_VERSION
+        ? Optional.of(registration.nodeId())
+        : Optional.empty();
+  }
+
+  private Optional<NodeId> ifOlder(HeartbeatRequest heartbeat) {
     return driver
         .committed()
         .broker(heartbeat.nodeId())
-        .map(BrokerImage::supportedVersion)
-        .orElse(Feature.OLDEST_VERSION);
+        .filter(broker -> broker.supportedVersion() < Feature.OLDEST_VERSION)
+        .map(BrokerImage::id);
   }
 
   /**

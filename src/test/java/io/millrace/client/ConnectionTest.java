@@ -265,6 +265,7 @@ class ConnectionTest {
 
     // then
     assertThat(events).containsExactly("a failed UNSUPPORTED_VERSION");
+    assertThat(connection.channel().lastFailure().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
   }
 
   @Test

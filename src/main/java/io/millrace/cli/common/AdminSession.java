@@ -83,8 +83,9 @@ public final class AdminSession implements AutoCloseable {
             e);
       } else if (e.code() == ErrorCode.CREDENTIAL_EXPIRED) {
         throw new StreamException(e.code(), e.getMessage() + "; get a new one", e);
-      } else if (e.getCause() instanceof StreamException answer
-          && answer.code() == ErrorCode.REQUEST_TIMED_OUT) {
+      } else if (e.code() == ErrorCode.UNSUPPORTED_VERSION
+          || (e.getCause() instanceof StreamException answer
+              && answer.code() == ErrorCode.REQUEST_TIMED_OUT)) {
         throw e; // A broker has answered.
       } else if (TLS_ADVICE.matcher(String.valueOf(e.getMessage())).find()) {
         throw new StreamException(

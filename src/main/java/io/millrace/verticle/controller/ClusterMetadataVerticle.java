@@ -350,7 +350,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     }
     if (VersionFloor.excludes(committed)) {
       // Only the controller of an older release registers a broker below the floor.
-      known.failStart(VersionFloor.refusal(committed));
+      known.failStart(VersionFloor.refusal(committed, committed.controller()));
     } else {
       publications.committed(committed);
       if (known.withholdsHeartbeats() && lease.isRevoked()) {
