@@ -613,7 +613,7 @@ new Promise((done) => {
   @Order(23)
   void shouldCopyTheCommandsOfASessionWithoutPromptsAndOutput() {
     // given
-    page.navigate(broker.uri("/docs/operate/monitoring.html").toString());
+    page.navigate(broker.uri("/docs/start/command-line.html").toString());
     var unused = page.await("document.querySelector('.code button')");
 
     // when

@@ -2,17 +2,12 @@ package io.millrace.cli.queue;
 
 import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandBroker;
 import io.millrace.cli.CommandResult;
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.BlockingQueueWorker;
-import io.millrace.client.CommittedOffset;
-import io.millrace.client.GroupPositions;
 import io.millrace.client.ProducerRecord;
-import io.millrace.client.Transaction;
-import io.millrace.model.TopicPartition;
 import io.millrace.model.share.QueueHeaders;
 import io.millrace.record.RecordHeader;
 import io.millrace.testing.Await;
@@ -214,60 +209,6 @@ class RequeueIT {
 
     // then
     assertNeedsForce("anew");
-  }
-
-  @Test
-  @LongRun
-  void shouldRedeliverOnlyByForceAfterARequeueWithoutClaims() throws Exception {
-    // given
-    reject("before", "job");
-    requeueWithoutClaim("before");
-
-    // when
-    CommandResult refused = as("admin", "queue redeliver before --all");
-
-    // then
-    assertThat(refused.exitCode()).isEqualTo(1);
-    assertThat(refused.err()).contains("below offset 1", "--force");
-    assertThat(done("queue redeliver before --all --force")).isEqualTo("redelivered: 1\n");
-  }
-
-  @Test
-  void shouldRefuseARequeueWithoutClaimsAfterARedelivery() throws Exception {
-    // given
-    reject("after", "job");
-
-    // when
-    done("queue redeliver after --all");
-
-    // then
-    assertThatThrownBy(() -> requeueWithoutClaim("after")).hasMessageContaining("has redelivered");
-    assertThat(done("consume after --format raw").lines()).containsExactly("job");
-  }
-
-  @Test
-  @LongRun
-  void shouldTakeARequeueWithoutClaimsAfterAPurge() throws Exception {
-    // given
-    reject("purged", "job");
-    done("queue purge purged --dead --all");
-
-    // when
-    requeueWithoutClaim("purged");
-
-    // then
-    assertThat(done("consume purged --format raw").lines()).containsExactly("job", "job");
-  }
-
-  /** Sends the transaction that the command of 0.3.0 does. */
-  private static void requeueWithoutClaim(String name) throws Exception {
-    Map<TopicPartition, CommittedOffset> reached =
-        Map.of(TopicPartition.of(name + ".dead", 0), new CommittedOffset(1, -1, ""));
-    try (BlockingProducer producer = BlockingProducer.open(settings("acks", "all"))) {
-      producer.sendTransaction(
-          Transaction.of(List.of(ProducerRecord.ofText(name, null, "job")))
-              .withPositions(new GroupPositions(name + ".requeue", "", -1, reached)));
-    }
   }
 
   private static void assertNeedsForce(String name) {

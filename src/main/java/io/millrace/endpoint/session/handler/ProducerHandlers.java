@@ -97,7 +97,6 @@ final class ProducerHandlers {
   /** Writes plain records and positions of a group as one transaction. */
   void produceTransaction(
       StreamSession session, ProduceTransaction message, ByteBuf frame, ClientAccess access) {
-    SessionLoop loop = session.loop();
     session.requireNotDraining();
     if (!message.getTransactionalId().isEmpty()) {
       access.require(WRITE, TRANSACTIONAL_ID, message.getTransactionalId());
