@@ -286,6 +286,21 @@ class DeadLettersTest {
   }
 
   @Test
+  void shouldRedeliverOnlyByForceWhatAnEarlierReleaseHasRequeued() {
+    // given
+    produce(1, OF_KEY);
+    drain(REJECT);
+
+    // when
+    order(DeadLetterAction.NOTE_REQUEUE);
+    restart();
+
+    // then
+    assertThat(order(REDELIVER).reason()).contains("below offset 1", "--force");
+    assertThat(order(DeadLetterAction.FORCE_REDELIVER).purged()).isEqualTo(1);
+  }
+
+  @Test
   void shouldRedeliverALetterWhoseDueTimeIsInvalid() {
     // given
     cluster.configure(
