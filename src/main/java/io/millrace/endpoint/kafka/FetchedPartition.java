@@ -55,6 +55,7 @@ public final class FetchedPartition {
   private long toldLogStartOffset = NEVER_TOLD;
   private long lookedUpIn = -1;
   private boolean isOfOffsetsTopic;
+  private boolean awaitsNotice; // Of a split, so every fetch looks it up.
   private @Nullable Errors refusal;
   private FetchRequest.@Nullable Entry entry;
   private OptionalInt preferredReplica = OptionalInt.empty();
@@ -91,8 +92,11 @@ public final class FetchedPartition {
       String rack,
       Isolation isolation,
       ReplicaSelector selector,
-      SplitNotices splits) {
-    if (lookedUpIn == image.version() && (entry == null || entry.isolation() == isolation)) {
+      SplitNotices splits,
+      long nowNanos) {
+    if (lookedUpIn == image.version()
+        && !awaitsNotice
+        && (entry == null || entry.isolation() == isolation)) {
       return;
     }
     lookedUpIn = image.version();
@@ -105,7 +109,7 @@ public final class FetchedPartition {
       refusal = topics.error(key.topic(), key.topicId());
     } else if (!topic.hasPartition(key.partition())) {
       refusal = Errors.UNKNOWN_TOPIC_OR_PARTITION;
-    } else if (splits.isDue(topic)) {
+    } else if (splits.isDue(topic, nowNanos)) {
       refusal = Errors.NOT_LEADER_OR_FOLLOWER;
       lookedUpIn = -1;
     } else {
@@ -120,6 +124,7 @@ public final class FetchedPartition {
               !rack.isEmpty(),
               isolation);
     }
+    awaitsNotice = topic != null && splits.awaitsRepetition(topic);
   }
 
   /** True for a partition of {@code __consumer_offsets}; only after a successful lookup. */
@@ -174,7 +179,11 @@ public final class FetchedPartition {
         read.isolation() == Isolation.COMMITTED
             ? result.lastStableOffset()
             : result.highWatermark();
-    return isReadBy(read) && read.offset() == end && !hasNews(result) && !isOfOffsetsTopic;
+    return isReadBy(read)
+        && read.offset() == end
+        && !hasNews(result)
+        && !isOfOffsetsTopic
+        && !awaitsNotice;
   }
 
   /** Whether this entry is still what the client asks for, and may read. */

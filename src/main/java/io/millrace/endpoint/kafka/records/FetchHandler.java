@@ -114,9 +114,10 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     ClusterImage image = loop.image();
     Isolation isolation = isolation(request.isolationLevel());
     SplitNotices splits = call.connection().fetches().splits();
+    long nowNanos = loop.nowNanos();
     boolean isTold = false;
     for (FetchedPartition partition : partitions) {
-      partition.lookUp(image, topics, request.rackId(), isolation, selector, splits);
+      partition.lookUp(image, topics, request.rackId(), isolation, selector, splits, nowNanos);
       isTold |= partition.hasPreferredReplica();
     }
     List<FetchRequest.Entry> entries = answer.entries();
