@@ -19,7 +19,11 @@ export MILLRACE_JAVA_OPTS=${MILLRACE_JAVA_OPTS--XX:TieredStopAtLevel=1}
 export KEYS='f a b'
 
 # Only what the lab's addresses require.
-node_settings() { printf '%s\n' insecure.allow=true cluster.private.network=true "http.allowed.hosts=$(node_host "$1"),127.0.0.1"; }
+# Each team has new queues, which would otherwise begin with the jobs of earlier faults.
+node_settings() {
+  printf '%s\n' insecure.allow=true cluster.private.network=true "http.allowed.hosts=$(node_host "$1"),127.0.0.1" \
+    group.share.auto.offset.reset=latest
+}
 
 node_program() {
   [[ " ${FAULTS_RELEASED_NODES:-} " != *" $1 "* ]] || printf '%s\n' env "MILLRACE_JAR=${RELEASED_JAR:?}"
