@@ -9,7 +9,6 @@ import io.millrace.model.ReplyRoute;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.limit.ByteRateLimit;
 import io.millrace.model.status.PeerTraffic;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +50,6 @@ public final class ReplicaFetcher {
   private final ReplicaPeers peers;
   private final FollowerReplyHandler steps = new FollowerReplyHandler();
   private final LongSupplier brokerEpoch;
-  private final Supplier<ClusterImage> latestImage;
   private final LongSupplier imageVersion;
   private final SettingValues settings;
   private final long timeoutNanos;
@@ -66,10 +63,7 @@ public final class ReplicaFetcher {
   private long throttleBytesPerSecond;
 
   public ReplicaFetcher(
-      FetcherEnvironment environment,
-      ReplicaPeers peers,
-      LongSupplier imageVersion,
-      Supplier<ClusterImage> latestImage) {
+      FetcherEnvironment environment, ReplicaPeers peers, LongSupplier imageVersion) {
     this.environment = environment;
     this.windows = environment.windows();
 
@@ -78,7 +72,6 @@ public final class ReplicaFetcher {
     this.peers = peers;
     this.brokerEpoch = environment.brokerEpoch();
     this.imageVersion = imageVersion;
-    this.latestImage = latestImage;
     this.settings = environment.settings();
     this.timeoutNanos = settings.get(ReplicationSettings.REPLICA_FETCH_TIMEOUT_MS) * NANOS_PER_MS;
     this.backoffNanos = settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS) * NANOS_PER_MS;

@@ -97,9 +97,7 @@ final class Shard {
     ShardMaintenance upkeep = new ShardMaintenance(environment, tasks, flushes);
     KeyIndexScheduler keyIndexes = KeyIndexScheduler.of(environment, tasks, partitions, upkeep);
     LogChanges logChanges = new LogChanges(logs, flushes, upkeep);
-    this.fetcher =
-        new ReplicaFetcher(
-            environment.ofFetcher(), peers, partitions::imageVersion, partitions::latestImage);
+    this.fetcher = new ReplicaFetcher(environment.ofFetcher(), peers, partitions::imageVersion);
     this.turns = new AppendTurns(tasks, afterOthers, time);
     this.appends =
         new AppendHandler(environment, partitions, flushes, outbox, turns, handBack, onWrite);

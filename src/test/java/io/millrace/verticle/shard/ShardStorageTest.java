@@ -147,11 +147,7 @@ final class ShardStorageTest {
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     logChanges = new LogChanges(logs, flushes, upkeep);
     ReplicaFetcher idle =
-        new ReplicaFetcher(
-            environment.ofFetcher(),
-            (leader, question, listener) -> {},
-            () -> 1,
-            ClusterImage::empty);
+        new ReplicaFetcher(environment.ofFetcher(), (leader, question, listener) -> {}, () -> 1);
     partitions =
         new ShardPartitions(
             environment,
