@@ -74,7 +74,7 @@ final class Connection {
     /** The broker has refused this attempt to connect, and the waiting requests have failed. */
     default void onConnectionRefused(StreamException refusal) {}
 
-    /** The broker has refused the log-in or the client's release, and will always. */
+    /** The broker has permanently refused the client's credentials or release. */
     default void onLockedOut(StreamException refusal) {}
 
     /** False for a client that an isolated node can serve, as it does an admin's diagnoses. */

@@ -1,5 +1,5 @@
 /**
- * What all commands share: connections, options, output and exit codes.
+ * The shared parts of all commands: connections, options, output and exit codes.
  *
  * <p>Threading: a command runs on the main thread and waits there for what it starts.
  */

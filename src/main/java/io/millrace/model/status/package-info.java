@@ -1,5 +1,5 @@
 /**
- * What nodes know of their disks, logs and connections.
+ * The status reports of disks, logs and connections.
  *
  * <p>Threading: as each class says.
  */
