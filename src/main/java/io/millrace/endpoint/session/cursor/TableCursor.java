@@ -190,6 +190,11 @@ public final class TableCursor {
     return endOffset;
   }
 
+  /** The end of the first pass, or of the later one that leaves out outdated records. */
+  public long passEndOffset(boolean isFirstPass) {
+    return isFirstPass || latest == null ? endOffset : latest.passEndOffset();
+  }
+
   /** The first offset from this one on that has to be read. */
   public long nextWanted(long offset) {
     return listed == null || offset >= endOffset
@@ -198,7 +203,7 @@ public final class TableCursor {
   }
 
   /** Finds the offsets among these records that are rows of the table. */
-  public Future<LongPredicate> rowsOf(Filtered scanned) {
+  private Future<LongPredicate> rowsOf(Filtered scanned) {
     if (listed != null) {
       return Future.succeededFuture(listed::contains);
     }
@@ -216,11 +221,20 @@ public final class TableCursor {
         : find(List.copyOf(keys)).map(found -> new HashSet<>(found.offsets())::contains);
   }
 
-  /** The records of a scan that are sent. */
-  public Filtered keep(Filtered scanned, LongPredicate rows, long credit) {
-    Filtered kept = scanned.keeping(rows, credit);
-    isAmongOutdated = kept.records() == 0 && kept.nextOffset() == scanned.nextOffset();
-    return kept;
+  /**
+   * The records of a scan that are sent.
+   *
+   * @param shown the rows of a live view after its first pass
+   */
+  public Future<Filtered> keep(
+      Filtered scanned, boolean isFirstPass, @Nullable Set<String> shown, long credit) {
+    return (isFirstPass || latest == null ? rowsOf(scanned) : latest.choose(scanned, shown))
+        .map(
+            rows -> {
+              Filtered kept = scanned.keeping(rows, credit);
+              isAmongOutdated = kept.records() == 0 && kept.nextOffset() == scanned.nextOffset();
+              return kept;
+            });
   }
 
   /** The records that a scan may take beyond the credit: among outdated ones, a whole block. */

@@ -146,12 +146,10 @@ final class StreamFilter {
   }
 
   private Future<Filtered> scan(StreamCursor cursor, RecordSlice slice, ScanMemory memory) {
-    TableCursor table = cursor.isInFirstPass() ? cursor.table() : null;
+    TableCursor table = cursor.tableInPass();
+    boolean isFirstPass = cursor.isInFirstPass();
     long credit = stream.credit().records();
-    TableCursor passing = cursor.tableInPass();
-    LatestRows latest = cursor.latestRows();
-    Set<String> shown = table == null && cursor.rows() != null ? cursor.rows().keys() : null;
-    long passEnd = latest == null ? Long.MAX_VALUE : latest.passEndOffset();
+    Set<String> shown = !isFirstPass && cursor.rows() != null ? cursor.rows().keys() : null;
     long blockEnd = slice.nextOffset();
     Scan scan =
         new Scan(
@@ -160,7 +158,7 @@ final class StreamFilter {
             cursor.topic(),
             slice,
             cursor.position(),
-            table == null ? passEnd : table.endOffset(),
+            table == null ? Long.MAX_VALUE : table.passEndOffset(isFirstPass),
             maxRecords(cursor),
             maxBytes(cursor),
             shown == null ? null : () -> new RowChanges(query, shown));
@@ -173,13 +171,9 @@ final class StreamFilter {
               }
 
               cursor.scanAlone(cursor.scansAlone() && filtered.nextOffset() < blockEnd);
-              if (passing == null) {
-                return Future.succeededFuture(filtered);
-              }
-              return (table == null && latest != null
-                      ? latest.choose(filtered, shown)
-                      : passing.rowsOf(filtered))
-                  .map(rows -> passing.keep(filtered, rows, credit));
+              return table == null
+                  ? Future.succeededFuture(filtered)
+                  : table.keep(filtered, isFirstPass, shown, credit);
             });
   }
 
