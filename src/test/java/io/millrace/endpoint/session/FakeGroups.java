@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * One real coordinator without a log, on the test's thread, that answers at once unless it is told
@@ -50,6 +51,9 @@ public final class FakeGroups implements GroupClient {
 
   /** How the next questions fail. */
   public final ArrayDeque<ErrorCode> failures = new ArrayDeque<>();
+
+  /** The requests that end in an exception without a code. */
+  public Predicate<GroupRequest<?>> isBroken = request -> false;
 
   FakeGroups(SettingValues settings, MetadataClient metadata, TimeSource time) {
     this.time = time;
@@ -88,7 +92,9 @@ public final class FakeGroups implements GroupClient {
     ErrorCode failure = failures.poll();
     Promise<GroupReply> promise = Promise.promise();
     long id = nextId++;
-    if (failure == null) {
+    if (isBroken.test(request)) {
+      promise.fail(new IllegalStateException("broken"));
+    } else if (failure == null) {
       waiting.put(id, promise);
       asked.add(request);
       carryOut(coordinator.handle(id, request, time.monotonicNanos(), time.wallClockMs()));

@@ -126,7 +126,7 @@ final class QueueOutput {
       dropFirst();
       records
           .releaseUnreadable(held)
-          .ifPresent(e -> session.sendError(null, streamId, e.code(), "" + e.getMessage()));
+          .ifPresent(e -> session.sendError(streamId, e));
     }
   }
 

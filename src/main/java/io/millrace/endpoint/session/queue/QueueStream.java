@@ -252,7 +252,7 @@ public final class QueueStream implements OpenStream {
     if (isSilent || creditRecords == 0) {
       output.returnUnsent();
     }
-    outcome.failures().forEach(this::sendError);
+    outcome.failures().forEach(failure -> session.sendError(id, failure));
     if (outcome.isIdle() && wasAtRest && !isCaughtUp) {
       isCaughtUp = true;
       session.send(new CaughtUp(id, "", 0L, 0L));
@@ -368,16 +368,12 @@ public final class QueueStream implements OpenStream {
 
   private void fail(StreamException cause) {
     if (ended == null) {
-      sendError(cause);
+      session.sendError(id, cause);
     }
     // Sending may have closed the connection.
     if (ended == null) {
       session.streams().end(id, String.valueOf(cause.getMessage()));
     }
-  }
-
-  private void sendError(StreamException cause) {
-    session.sendError(null, id, cause.code(), String.valueOf(cause.getMessage()));
   }
 
   @Override

@@ -507,7 +507,7 @@ public final class RecordStream implements Subscriber {
   }
 
   public void sendError(StreamException e) {
-    session.sendError(null, id, e.code(), String.valueOf(e.getMessage()));
+    session.sendError(id, e);
   }
 
   @Override
