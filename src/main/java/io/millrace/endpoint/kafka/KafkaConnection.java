@@ -66,6 +66,7 @@ public final class KafkaConnection implements FrameHandler {
   private final HeaderlessLogin headerlessLogin;
   private final RequestThrottle throttle = new RequestThrottle(this);
   private final FetchActivity fetches = new FetchActivity();
+  private final ProducerBacklog backlog = new ProducerBacklog();
   private ClientAccess access;
   private final ArrayDeque<KafkaCall> calls = new ArrayDeque<>();
   private final ArrayDeque<KafkaCall> waiting = new ArrayDeque<>();
@@ -146,6 +147,10 @@ public final class KafkaConnection implements FrameHandler {
   /** What the client reads. */
   public FetchActivity fetches() {
     return fetches;
+  }
+
+  public ProducerBacklog backlog() {
+    return backlog;
   }
 
   /** Whether records are copied into memory before they are sent. */

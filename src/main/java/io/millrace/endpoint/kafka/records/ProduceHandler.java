@@ -13,6 +13,7 @@ import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.Brokers;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.endpoint.kafka.ProducerBacklog;
 import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.Acks;
 import io.millrace.model.PartitionId;
@@ -140,7 +141,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         }
       }
     }
-    send(request, answer, isResentHere);
+    send(request, answer, call.connection().backlog(), isResentHere);
     for (ProduceRequest.Entry entry : answer.entries()) {
       if (isResentHere
           || loop.partitions().isCrowded(entry.partition())
@@ -174,7 +175,10 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   }
 
   private void send(
-      ProduceRequestData request, ProduceResponseBuilder answer, boolean isResentHere) {
+      ProduceRequestData request,
+      ProduceResponseBuilder answer,
+      ProducerBacklog backlog,
+      boolean isResentHere) {
     if (answer.entries().isEmpty()) {
       answer.send();
       return;
@@ -189,8 +193,13 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     long deadlineNanos = loop.inMs(timeoutMs);
     ProduceRequest produce =
         new ProduceRequest(answer.entries(), acks, loop.image().version(), deadlineNanos);
+    int batches = answer.entries().size();
+    answer.askForPause(backlog.onReceived(batches));
     Consumer<ProduceReply> whenDone =
-        reply -> answer.fill(reply, loop.nowNanos() - deadlineNanos >= 0);
+        reply -> {
+          backlog.onAnswered(batches);
+          answer.fill(reply, loop.nowNanos() - deadlineNanos >= 0);
+        };
     if (isResentHere) {
       new OrderedProduce(loop.partitions(), produce).send(loop::nowNanos, loop::later, whenDone);
     } else {

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its connection's event loop.
  */
 final class ProduceResponseBuilder {
+  private static final int PAUSING_VERSION = 6;
   private static final int CURRENT_LEADER_VERSION = 10;
   private static final int ABORTABLE_VERSION = 11;
   private static final long NO_OFFSET = -1;
@@ -263,6 +264,13 @@ final class ProduceResponseBuilder {
       response
           .nodeEndpoints()
           .add(endpoint.setHost(broker.address().host()).setPort(broker.address().port()));
+    }
+  }
+
+  /** Sets the throttle time, if the client takes that for a pause to come (KIP-219). */
+  void askForPause(int pauseMs) {
+    if (call.version() >= PAUSING_VERSION) {
+      response.setThrottleTimeMs(pauseMs);
     }
   }
 

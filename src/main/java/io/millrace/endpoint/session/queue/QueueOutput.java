@@ -124,9 +124,7 @@ final class QueueOutput {
       sendMessage(delivery, records);
     } else {
       dropFirst();
-      records
-          .releaseUnreadable(held)
-          .ifPresent(e -> session.sendError(streamId, e));
+      records.releaseUnreadable(held).ifPresent(e -> session.sendError(streamId, e));
     }
   }
 
