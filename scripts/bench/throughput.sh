@@ -11,11 +11,16 @@ case ${1:-} in -h | --help) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BAS
 
 work=$root/target/throughput
 results=${RESULTS:-$work/results.tsv}
+nodes=1
+# shellcheck source=scripts/bench/measure.sh
+source "$root/scripts/bench/measure.sh"
 mkdir -p "$work/data"
 export MILLRACE_JAVA_OPTS="-Djava.io.tmpdir=$work/data ${MILLRACE_JAVA_OPTS:-}"
 
 printf 'figures\trecords/s\tp50 ms\tp99 ms\n' | tee "$results"
 for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
+  heat 4
   "$root/scripts/millrace" bench end-to-end --local --client-defaults --rate "${RATE:-1000000}" --seconds "${MEASURED_SECONDS:-14}" --output json |
     jq -r --arg round "$round" '["millrace", $round, "end-to-end", .recordsPerSecond, .latencyMs.p50, .latencyMs.p99] | @tsv' | tee -a "$results"
+  cool
 done

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Scanner;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -26,6 +27,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -114,12 +116,26 @@ final class TcpClients {
 
   /** Kafka's producer can stall if a new partition refuses its first batch and takes the second. */
   private void awaitLeaders(Admin admin) throws Exception {
-    // The admin client does not retry for a topic that the broker does not know yet.
-    for (int tries = 0; tries < 500 && !admin.listTopics().names().get().contains(topic); tries++) {
-      Thread.sleep(10);
-    }
     for (TopicPartition partition : allPartitions()) {
+      for (int tries = 1; !hasLeader(admin, partition); tries++) {
+        if (tries == 1_000) {
+          throw new IllegalStateException("a broker still does not know " + partition);
+        }
+        Thread.sleep(10);
+      }
+    }
+  }
+
+  /** The admin client does not retry if the broker that it asks does not know the topic yet. */
+  private static boolean hasLeader(Admin admin, TopicPartition partition) throws Exception {
+    try {
       admin.listOffsets(Map.of(partition, OffsetSpec.latest())).all().get();
+      return true;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+        return false;
+      }
+      throw e;
     }
   }
 
