@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the figures of docs/reference/benchmarks.md, in about 50 minutes on two cores. Nothing else should run meanwhile.
+# Measures the figures of docs/reference/benchmarks.md, in about an hour on two cores. Nothing else should run meanwhile.
 # After each case it updates scripts/bench/figures.tsv, and rewrites the page's tables and its chart from that file.
 #
 #   scripts/bench/all.sh [CASE...]           all cases by default; the others keep their figures, if release and machine are the same
