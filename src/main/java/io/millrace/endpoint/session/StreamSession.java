@@ -186,14 +186,6 @@ public final class StreamSession implements FrameHandler {
     sendError(RequestIds.requestId(message), RequestIds.streamId(message), e.code(), text);
   }
 
-  /** Tells the client of a stream's failure, and logs the cause of an unexpected one. */
-  public void sendError(int streamId, StreamException failure) {
-    if (failure.code() == ErrorCode.UNKNOWN_SERVER_ERROR && failure.getCause() != null) {
-      LOG.error("failed to serve stream {} of {}", streamId, peer, failure.getCause());
-    }
-    sendError(null, streamId, failure.code(), String.valueOf(failure.getMessage()));
-  }
-
   public void sendError(
       @Nullable Long requestId, @Nullable Integer streamId, ErrorCode code, String text) {
     send(

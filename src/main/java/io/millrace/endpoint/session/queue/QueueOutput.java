@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.queue;
 
+import io.millrace.endpoint.session.StreamErrors;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.share.AcknowledgeType;
@@ -124,7 +125,7 @@ final class QueueOutput {
       sendMessage(delivery, records);
     } else {
       dropFirst();
-      records.releaseUnreadable(held).ifPresent(e -> session.sendError(streamId, e));
+      records.releaseUnreadable(held).ifPresent(e -> StreamErrors.send(session, streamId, e));
     }
   }
 

@@ -9,6 +9,7 @@ import io.millrace.endpoint.session.Pump;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLimits;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamErrors;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
@@ -252,7 +253,7 @@ public final class QueueStream implements OpenStream {
     if (isSilent || creditRecords == 0) {
       output.returnUnsent();
     }
-    outcome.failures().forEach(failure -> session.sendError(id, failure));
+    outcome.failures().forEach(failure -> StreamErrors.send(session, id, failure));
     if (outcome.isIdle() && wasAtRest && !isCaughtUp) {
       isCaughtUp = true;
       session.send(new CaughtUp(id, "", 0L, 0L));
@@ -368,7 +369,7 @@ public final class QueueStream implements OpenStream {
 
   private void fail(StreamException cause) {
     if (ended == null) {
-      session.sendError(id, cause);
+      StreamErrors.send(session, id, cause);
     }
     // Sending may have closed the connection.
     if (ended == null) {

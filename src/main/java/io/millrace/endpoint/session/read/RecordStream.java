@@ -9,6 +9,7 @@ import io.millrace.endpoint.session.OpenStream;
 import io.millrace.endpoint.session.Pace;
 import io.millrace.endpoint.session.SessionTransport;
 import io.millrace.endpoint.session.SharedBody;
+import io.millrace.endpoint.session.StreamErrors;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.StartPosition;
@@ -507,7 +508,7 @@ public final class RecordStream implements Subscriber {
   }
 
   public void sendError(StreamException e) {
-    session.sendError(id, e);
+    StreamErrors.send(session, id, e);
   }
 
   @Override

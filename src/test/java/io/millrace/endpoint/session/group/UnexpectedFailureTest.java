@@ -7,7 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.millrace.endpoint.session.SessionFixture;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.StreamErrors;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
@@ -22,7 +22,7 @@ final class UnexpectedFailureTest {
   @Test
   void shouldLogWhyAMemberCannotStart() {
     // given
-    Logger logger = (Logger) LoggerFactory.getLogger(StreamSession.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(StreamErrors.class);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     logger.addAppender(lines);
