@@ -124,8 +124,8 @@ split_with_kill() {
   has_three_leaders || fail "not every node leads a parent: $(topic_shares 1 $TOPIC)"
   mark fault 8
   signal_node $frozen STOP
-  # The frozen node cannot be examined, so the command needs --force.
-  scripts/millrace topic split $TOPIC --force -b "$(bootstrap "$controller")" >"$RUN/split.log" 2>&1 &
+  # The frozen node cannot be examined, so the command needs --force. Without --from it would wait for that node twice.
+  scripts/millrace topic split $TOPIC --from 4 --force -b "$(bootstrap "$controller")" >"$RUN/split.log" 2>&1 &
   command=$!
   await_that 12 "node $frozen is frozen, and the split has begun" is_between_steps "$controller"
   sleep 0.5

@@ -149,6 +149,8 @@ final class StateGrowth {
     forEach(0, (int) noted("count"), this::remove);
     await("the memory is not released", () -> usedBytes() <= noted("emptyEstimate") + 100_000);
     double seconds = cpuSeconds() - began;
+    // The trash is no part of the state: log.trash.entries.max limits it.
+    require(send("DELETE", "/v1/trash?all=true", "").statusCode() < 300, "the trash is not purged");
     // The broker keeps its last examination of all groups until the next one.
     send("GET", "/v1/problems", "");
     long heap = heapBytes();
