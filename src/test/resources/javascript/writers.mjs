@@ -133,6 +133,13 @@ await should("not send one person's waiting transaction in the name of the next"
   assert.deepEqual([calls, sent.filter(({ type }) => type === 'produceTransaction')], [['UNKNOWN_OUTCOME', 'AUTHENTICATION_FAILED'], []]);
 }, { token: () => tokens.shift() });
 
+await should('log that a member waits for its instance id', async ({ client, welcome, tell }) => {
+  client.subscribe({ topics: ['t'], group: 'g', instanceId: 'one' });
+  welcome();
+  tell({ type: 'error', streamId: 1, name: 'UNRELEASED_INSTANCE_ID', message: 'the id is in use', retriable: true });
+  assert.deepEqual(warnings, ['millrace: the subscription to t waits: the id is in use']);
+});
+
 await should('log once that a subscription or a worker waits for a partition', async ({ client, welcome, tell }) => {
   console.error = ({ message }) => warnings.push(message);
   client.subscribe({ topics: ['t'] });

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the loop.
  */
 final class ConsumerStream implements Connection.Listener {
-  private static final int NEW_TOPIC_RETRIES = 3;
   private static final int LEAVE_TIMEOUT_MS = 2_000;
 
   private final EventLoop loop;
@@ -42,7 +41,7 @@ final class ConsumerStream implements Connection.Listener {
   private final StreamState state;
   private final int schemaVersion;
   private final ConsumerDelivery delivery;
-  private final JitteredBackoff backoff;
+  private final OpenRetries retries;
   private final SettingValues settings;
   private final ReconnectTimeout reconnectTimeout;
   private final @Nullable GroupMembership group; // Null without a group.id.
@@ -52,7 +51,6 @@ final class ConsumerStream implements Connection.Listener {
   private final HandlerWatch watch;
   private final LagProbe lag;
 
-  private int failures;
   private boolean isClosed;
   private String clusterId = "";
   private final ConsumerPositions startPositions = new ConsumerPositions();
@@ -67,7 +65,7 @@ final class ConsumerStream implements Connection.Listener {
     this.loop = loop;
     this.settings = settings;
     this.schemaVersion = settings.get(ConsumerSettings.FILTER_SCHEMA_VERSION);
-    this.backoff = JitteredBackoff.ofRetries(settings, random);
+    this.retries = new OpenRetries(JitteredBackoff.ofRetries(settings, random));
     this.connection = new Connection(settings, loop, opener, random, this);
     this.state = new StreamState(connection);
     ConsumerPositions received = new ConsumerPositions();
@@ -422,7 +420,7 @@ final class ConsumerStream implements Connection.Listener {
 
   private void onSubscribed(Subscribed subscribed) {
     state.toOpen();
-    failures = 0;
+    retries.onOpened();
     subscribed.getPositions().forEach(each -> receiver.onSubscribed(each, established));
     receiver.positions().offsets().keySet().forEach(pauses::onBegun);
     if (!established) {
@@ -447,15 +445,12 @@ final class ConsumerStream implements Connection.Listener {
     }
     if (state.phase() != Phase.OPENING) {
       delivery.onFailure(failure);
-    } else if (failure.retriable()
-        // A topic that was just created may take a moment to be known to every node.
-        && (failure.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-            || failures < NEW_TOPIC_RETRIES)) {
+    } else if (retries.allows(failure)) {
       if (group == null) {
         state.toNone();
       }
       int failed = state.streamId();
-      loop.schedule(backoff.delayMs(++failures), () -> retry(failed));
+      loop.schedule(retries.onRefused(failure), () -> retry(failed));
     } else {
       failSubscription(failure);
     }

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerStream implements Connection.Listener {
   private static final int TICK_MS = 50;
-  private static final int NEW_TOPIC_RETRIES = 3;
 
   /** How long a worker that closes waits for a connection, if it has something to send. */
   private static final int CLOSE_RECONNECT_MS = 2_000;
@@ -40,7 +39,7 @@ final class WorkerStream implements Connection.Listener {
   private final SettingValues settings;
   private final EventLoop loop;
   private final Connection connection;
-  private final JitteredBackoff backoff;
+  private final OpenRetries retries;
   private final ReconnectTimeout reconnectTimeout;
   private final WorkerAcknowledgements acknowledgements;
   private final QueueReceiver receiver;
@@ -62,7 +61,6 @@ final class WorkerStream implements Connection.Listener {
   private boolean isClosing;
   private boolean isLeaving;
   private int streamId;
-  private int failures;
   private int maxRecords;
   private int creditRecords; // As the broker knows it.
   private int lockMs = Integer.MAX_VALUE;
@@ -117,7 +115,7 @@ final class WorkerStream implements Connection.Listener {
     this.settings = settings;
     this.loop = loop;
     this.schemas = new SchemaGate(loop);
-    this.backoff = JitteredBackoff.ofRetries(settings, random);
+    this.retries = new OpenRetries(JitteredBackoff.ofRetries(settings, random));
     this.connection = new Connection(settings, loop, opener, random, this);
     this.reconnectTimeout =
         new ReconnectTimeout(
@@ -332,7 +330,7 @@ final class WorkerStream implements Connection.Listener {
     } else if (message instanceof Subscribed subscribed) {
       noteTopics(subscribed, told);
       isOpen = true;
-      failures = 0;
+      retries.onOpened();
       onTick();
       opened.tryComplete();
     } else if (message instanceof CaughtUp) {
@@ -404,14 +402,11 @@ final class WorkerStream implements Connection.Listener {
     connection.metrics().errors.incrementAndGet();
     if (isOpen) {
       told.onFailure(failure);
-    } else if (failure.retriable()
-        // A topic that was just created may take a moment to be known to every node.
-        && (failure.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-            || failures < NEW_TOPIC_RETRIES)) {
+    } else if (retries.allows(failure)) {
       isRequested = false;
       receipts.onRefused();
       int failed = streamId;
-      loop.schedule(backoff.delayMs(++failures), () -> reopen(failed));
+      loop.schedule(retries.onRefused(failure), () -> reopen(failed));
     } else {
       giveUp(failure);
     }

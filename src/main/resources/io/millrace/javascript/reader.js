@@ -308,7 +308,7 @@ export class Reader {
     if (retriable && this.#isOpen) return void this.#warn(message); // the server goes on trying
     if (name === 'UNKNOWN_STREAM' && this.#table?.isReset) return; // the server had ended the last stream of a table by itself
     if (!retriable || name === 'UNKNOWN_TOPIC_OR_PARTITION') return void this.end(new MillraceError(name, message, retriable));
-    if (this.#member && name !== 'THROTTLED') return; // for a member the server goes on here, too
+    if (this.#member && name !== 'THROTTLED') return void this.#warn(message); // for a member the server goes on here, too
     const delayMs = name === 'THROTTLED' ? backoffDelayMs(RESUBSCRIBE_MS, RESUBSCRIBE_MAX_MS, ++this.#refusals) : RESUBSCRIBE_MS;
     this.#retry = setTimeout(() => this.open(), delayMs);
   }
