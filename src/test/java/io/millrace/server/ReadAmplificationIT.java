@@ -48,6 +48,9 @@ final class ReadAmplificationIT {
   private static final int RECORD_BYTES = 1_000;
   private static final double MAX_RATIO = 2.2;
 
+  /** A node copies a small append from its segment to the write-ahead log at most once. */
+  private static final double MAX_COPY_RATIO = 1.1;
+
   /** Nothing is fresh, and no background work reads. */
   private static final Map<String, String> OLD =
       Map.of(
@@ -75,6 +78,10 @@ final class ReadAmplificationIT {
 
     int records() {
       return partitions * batches * batchRecords;
+    }
+
+    double ratioOf(long bytesRead) {
+      return (double) bytesRead / records() / RECORD_BYTES;
     }
 
     List<TopicPartition> all() {
@@ -189,13 +196,16 @@ final class ReadAmplificationIT {
       fill(nodes.address(1, Listener.KAFKA), SMALL_BATCHES);
 
       // when
-      measure(
-          "follower",
-          SMALL_BATCHES,
-          () -> {
-            nodes.start(List.of(3));
-            awaitInSync(nodes, SMALL_BATCHES);
-          });
+      try (FileReads reads = new FileReads()) {
+        nodes.start(List.of(3));
+        awaitInSync(nodes, SMALL_BATCHES);
+        long ofFollower = reads.bytesBelow(nodes.data(3));
+        judge("follower", SMALL_BATCHES, reads.bytesBelow(folder) - ofFollower);
+        softly
+            .assertThat(SMALL_BATCHES.ratioOf(ofFollower))
+            .as("what the follower reads for its write-ahead log")
+            .isLessThan(MAX_COPY_RATIO);
+      }
       measure(
           "forwarded stream",
           SMALL_BATCHES,
@@ -209,10 +219,14 @@ final class ReadAmplificationIT {
   private void measure(String reader, Backlog backlog, Executable read) throws Throwable {
     try (FileReads reads = new FileReads()) {
       read.execute();
-      double ratio = (double) reads.bytesBelow(folder) / backlog.records() / RECORD_BYTES;
-      System.out.printf("%s of %s: %.2f bytes read for each byte%n", reader, backlog, ratio);
-      softly.assertThat(ratio).as("%s of %s", reader, backlog).isBetween(1.0, MAX_RATIO);
+      judge(reader, backlog, reads.bytesBelow(folder));
     }
+  }
+
+  private void judge(String reader, Backlog backlog, long bytesRead) {
+    double ratio = backlog.ratioOf(bytesRead);
+    System.out.printf("%s of %s: %.2f bytes read for each byte%n", reader, backlog, ratio);
+    softly.assertThat(ratio).as("%s of %s", reader, backlog).isBetween(1.0, MAX_RATIO);
   }
 
   private static void create(TestNodes nodes, Backlog backlog) throws IOException {

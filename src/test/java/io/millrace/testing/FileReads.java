@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import jdk.jfr.Recording;
+import jdk.jfr.RecordingState;
 import jdk.jfr.consumer.RecordingFile;
 
 /** A count of the bytes that this process reads from files, by the JDK's flight recorder. */
@@ -18,7 +19,9 @@ public final class FileReads implements AutoCloseable {
 
   /** Ends the count, and returns the bytes read below a folder. Those of sendfile are not seen. */
   public long bytesBelow(Path folder) throws IOException {
-    recording.stop();
+    if (recording.getState() == RecordingState.RUNNING) {
+      recording.stop();
+    }
     Path events = Files.createTempFile("file-reads", ".jfr");
     try {
       recording.dump(events);
