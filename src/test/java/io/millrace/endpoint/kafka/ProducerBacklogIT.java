@@ -6,6 +6,7 @@ import io.millrace.model.TopicName;
 import io.millrace.testing.Await;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -24,6 +25,9 @@ import org.junit.jupiter.api.Test;
 /** Producers that send small batches to many partitions. */
 final class ProducerBacklogIT {
   private static final int PARTITIONS = 1_000;
+
+  /** Batches of this size keep the pauses independent of the time between the requests. */
+  private static final int BATCH_RECORDS = 12;
 
   @AutoClose private final KafkaFixture node = new KafkaFixture();
 
@@ -73,7 +77,9 @@ final class ProducerBacklogIT {
   }
 
   private static ProduceRequestData request(int batches) {
-    MemoryRecords one = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+    SimpleRecord[] records = new SimpleRecord[BATCH_RECORDS];
+    Arrays.fill(records, new SimpleRecord(new byte[1]));
+    MemoryRecords one = MemoryRecords.withRecords(Compression.NONE, records);
     List<PartitionProduceData> data =
         IntStream.range(0, batches)
             .mapToObj(partition -> new PartitionProduceData().setIndex(partition).setRecords(one))

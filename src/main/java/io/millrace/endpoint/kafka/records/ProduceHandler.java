@@ -104,6 +104,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     Iterator<RecordRange> ranges = call.recordRanges().iterator();
     TopicLookup topics = new TopicLookup(call.access(), WRITE, call.version() >= TOPIC_ID_VERSION);
     boolean isResentHere = false;
+    long records = 0;
     for (TopicProduceData asked : request.topicData()) {
       TopicImage topic = topics.find(asked.name(), asked.topicId());
       Errors missing = topic == null ? topics.error(asked.name(), asked.topicId()) : Errors.NONE;
@@ -124,6 +125,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         }
         if (error == Errors.NONE && topic != null && range != null) {
           isResentHere |= couldBeOvertaken(call, topic, data.index(), range);
+          records += BatchHeader.recordCount(KafkaCall.bytes(call.frame()), range.offset());
           call.connection().loop().onWrite(call, topic);
           long newestMs =
               BatchHeader.claimedNewestMs(KafkaCall.bytes(call.frame()), range.offset());
@@ -141,7 +143,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         }
       }
     }
-    send(request, answer, call.connection().backlog(), isResentHere);
+    send(request, answer, call.connection().backlog(), records, isResentHere);
     for (ProduceRequest.Entry entry : answer.entries()) {
       if (isResentHere
           || loop.partitions().isCrowded(entry.partition())
@@ -178,6 +180,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
       ProduceRequestData request,
       ProduceResponseBuilder answer,
       ProducerBacklog backlog,
+      long records,
       boolean isResentHere) {
     if (answer.entries().isEmpty()) {
       answer.send();
@@ -194,7 +197,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     ProduceRequest produce =
         new ProduceRequest(answer.entries(), acks, loop.image().version(), deadlineNanos);
     int batches = answer.entries().size();
-    answer.askForPause(backlog.onReceived(batches));
+    answer.askForPause(backlog.onReceived(batches, records, loop.nowNanos()));
     Consumer<ProduceReply> whenDone =
         reply -> {
           backlog.onAnswered(batches);
