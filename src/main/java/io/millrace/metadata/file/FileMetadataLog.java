@@ -55,19 +55,18 @@ public final class FileMetadataLog implements MetadataLog {
   private @Nullable CompletableFuture<Void> closing;
 
   private FileMetadataLog(
-      MetadataFiles files,
-      MetadataRecordCodec codec,
-      SettingValues settings,
-      Executor worker,
-      Executor owner) {
-    this.files = files;
+      MetadataDirectory directory, SettingValues settings, Executor worker, Executor owner)
+      throws IOException {
+    MetadataRecordCodec codec = new MetadataRecordCodec();
     this.bytes = new ProposalBytes(codec);
+    Recovery.Result recovered = Recovery.read(directory, bytes);
+    this.files = new MetadataFiles(directory, codec, recovered);
     this.worker = worker;
     this.owner = owner;
     this.maxQueued = settings.get(ServerSettings.METADATA_PENDING_MAX);
     this.snapshotRecords = settings.get(ServerSettings.METADATA_SNAPSHOT_RECORDS);
-    this.applied = new AppliedState(files.recoveredState());
-    this.recordsSinceSnapshot = files.recoveredRecords();
+    this.applied = new AppliedState(recovered.state());
+    this.recordsSinceSnapshot = recovered.recordsSinceSnapshot();
   }
 
   /**
@@ -81,14 +80,12 @@ public final class FileMetadataLog implements MetadataLog {
   public static FileMetadataLog open(
       MetadataDirectory directory, SettingValues settings, Executor worker, Executor owner)
       throws IOException {
-    MetadataRecordCodec codec = new MetadataRecordCodec();
-    return new FileMetadataLog(
-        MetadataFiles.open(directory, codec), codec, settings, worker, owner);
+    return new FileMetadataLog(directory, settings, worker, owner);
   }
 
-  /** The state that was read when the log was opened. */
+  /** The state that was read when the log was opened; call it before the first proposal. */
   public MetadataState recovered() {
-    return files.recoveredState();
+    return applied.state();
   }
 
   @Override

@@ -26,13 +26,16 @@ import java.util.List;
 final class MetadataFiles implements AutoCloseable {
   private final MetadataDirectory directory;
   private final ProposalBytes bytes;
-  private final Recovery.Result recovered;
   private FrameAppender current;
 
-  private MetadataFiles(MetadataDirectory directory, MetadataRecordCodec codec) throws IOException {
+  /**
+   * Opens the directory for appending. An unfinished write at the end, which was never
+   * acknowledged, is cut off.
+   */
+  MetadataFiles(MetadataDirectory directory, MetadataRecordCodec codec, Recovery.Result recovered)
+      throws IOException {
     this.directory = directory;
     this.bytes = new ProposalBytes(codec);
-    this.recovered = Recovery.read(directory, bytes);
     long nextIndex = recovered.state().index() + 1;
     AtomicFile.deleteUnfinished(directory);
     if (recovered.lastLogIndex() == 0) {
@@ -46,28 +49,6 @@ final class MetadataFiles implements AutoCloseable {
               recovered.isTorn(),
               nextIndex);
     }
-  }
-
-  /**
-   * Opens the directory for appending. An unfinished write at the end, which was never
-   * acknowledged, is cut off.
-   *
-   * @throws DamagedLogException if data that was once durable is missing or damaged; then nothing
-   *     was changed
-   */
-  static MetadataFiles open(MetadataDirectory directory, MetadataRecordCodec codec)
-      throws IOException {
-    return new MetadataFiles(directory, codec);
-  }
-
-  /** The state after the last entry. */
-  MetadataState recoveredState() {
-    return recovered.state();
-  }
-
-  /** The number of records in the log after the snapshot. */
-  long recoveredRecords() {
-    return recovered.recordsSinceSnapshot();
   }
 
   /**

@@ -217,7 +217,9 @@ class CrashTest {
 
   private static void openOnce(SimulatedDirectory directory) {
     try {
-      MetadataFiles.open(directory, new io.millrace.metadata.codec.MetadataRecordCodec()).close();
+      var codec = new io.millrace.metadata.codec.MetadataRecordCodec();
+      Recovery.Result recovered = Recovery.read(directory, new ProposalBytes(codec));
+      new MetadataFiles(directory, codec, recovered).close();
     } catch (IOException e) {
       assertThat(e).isNotNull();
     }
