@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * fail for the life of the process if they cannot run from there. So the folder is tested first:
  * one in the temporary directory, or else one in the data directory. It is deleted afterwards.
  *
- * <p>A node starts without them too, as it must on a full disk. Requests that need them then fail.
+ * <p>A node starts without them too, as it must on a full disk. Snappy's library then uses its
+ * slower Java code, and requests that need zstd fail.
  */
 final class NativeCodecs {
   private static final Logger LOG = LoggerFactory.getLogger(NativeCodecs.class);
@@ -44,7 +45,7 @@ final class NativeCodecs {
       }
     }
     LOG.warn(
-        "snappy and zstd are not loaded, so requests may fail with CODEC_UNAVAILABLE:"
+        "the native codecs are not loaded, so requests with zstd may fail with CODEC_UNAVAILABLE:"
             + " java.io.tmpdir or data.dir must be writable, have space and not be mounted noexec");
   }
 

@@ -61,11 +61,11 @@ class NativeCodecsIT {
 
   @Test
   @LongRun
-  void shouldNameTheCodecsThatLoadFromNowhere() throws IOException {
+  void shouldLackOnlyZstdIfNoLibraryLoads() throws IOException {
     // when
     String printed = startWithoutTemporaryDirectory(folder.resolve("file"));
 
     // then
-    assertThat(printed).contains("snappy CODEC_UNAVAILABLE", "lz4 works", "zstd CODEC_UNAVAILABLE");
+    assertThat(printed).contains("snappy works", "lz4 works", "zstd CODEC_UNAVAILABLE");
   }
 }
