@@ -418,6 +418,7 @@ class QueueCommandsIT {
         "queue",
         "set",
         "anew",
+        "share.isolation.level=read_uncommitted",
         "errors.deadletterqueue.copy.record.enable=false",
         "--dead-letter-topic",
         "anew.dead");

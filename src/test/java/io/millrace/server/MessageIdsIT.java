@@ -196,6 +196,8 @@ final class MessageIdsIT {
             1,
             "cleanup.policy",
             policy,
+            "retention.ms",
+            "7d",
             "segment.ms",
             "1000",
             "message.id.window.ms",
@@ -207,7 +209,11 @@ final class MessageIdsIT {
     }
     for (String control : List.of("delete-control", "compact-control")) {
       awaitThat(
-          () -> Http.objects(http.get("/v1/topics/" + control + "/records"), "records").size() < 4);
+          () ->
+              Http.objects(
+                      http.get("/v1/topics/" + control + "/records?offset=earliest"), "records")
+                  .stream()
+                  .noneMatch(record -> Http.number(record, "offset") == 0));
     }
 
     // when
@@ -225,7 +231,7 @@ final class MessageIdsIT {
   @LongRun
   void shouldForgetAnIdAndItsRecordAfterTheWindow() throws Exception {
     // given
-    create("short", 1, "message.id.window.ms", "1");
+    create("short", 1, "message.id.window.ms", "1", "retention.ms", "7d");
     write("short/records", "a", ancient(0));
 
     // when

@@ -102,7 +102,7 @@ class FileMetadataLogTest {
     assertThat(FileNames.snapshots(directory.names())).hasSize(2);
     assertThat(FileNames.logs(directory.names())).hasSizeLessThanOrEqualTo(3);
     assertThat(directory.names().stream().mapToInt(directory::size).sum()).isLessThan(16_384);
-    start(directory.afterKill(), Map.of());
+    log = open(directory.afterKill(), Map.of());
     assertThat(log.recovered().cluster().changesSince(before.cluster()).isEmpty()).isTrue();
   }
 
