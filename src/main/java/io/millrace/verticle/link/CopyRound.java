@@ -101,6 +101,17 @@ final class CopyRound {
     problem = problem.isEmpty() ? sentence : problem;
   }
 
+  /**
+   * Keeps the notes on the groups that a failing source did not list, because a failover prints
+   * them. Call it before any group is copied.
+   */
+  void keepUnlisted(CopyRound earlier, Set<String> listed) {
+    if (!problem.isEmpty()) {
+      notCopied.putAll(earlier.notCopied);
+      notCopied.keySet().removeAll(listed);
+    }
+  }
+
   String problem() {
     return problem;
   }

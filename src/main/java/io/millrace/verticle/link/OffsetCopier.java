@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -210,6 +211,7 @@ final class OffsetCopier {
                 copies.put(
                     name,
                     () -> queueCopier.copy(round, link, name, queue, queues.problem().isEmpty())));
+    round.keepUnlisted(last, copies.keySet());
     return node.sideBySide(
             copies.entrySet().iterator(),
             GROUPS_AT_A_TIME,
@@ -223,7 +225,9 @@ final class OffsetCopier {
         .map(
             done -> {
               last = round;
-              return new Result(copies.size() - round.notCopied().size(), round.problem());
+              Set<String> whole = new HashSet<>(copies.keySet());
+              whole.removeAll(round.notCopied().keySet());
+              return new Result(whole.size(), round.problem());
             });
   }
 }
