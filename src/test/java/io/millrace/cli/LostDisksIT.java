@@ -110,7 +110,7 @@ class LostDisksIT {
       TerminalRun.run(
           "group", "reset", "billing", "--topic=orders", "--partitions=1", "--to-offset=77", at);
       assertThat(TerminalRun.run("cluster", "backup", "--partial", "--timeout=60", at))
-          .contains("backed up at", "lacks: plain");
+          .contains("backed up at", "not tiered: plain");
       assertThat(TerminalRun.run("cluster", "status", at)).contains("last backup: 2");
     }
 
