@@ -17,10 +17,6 @@ maven=${MAVEN_USER_HOME:-$HOME/.m2}/wrapper/dists/maven-$(printf %.12s "$sum")
       ;;
   esac
   echo "mvnw: using $installed instead" >&2
-  # Maven 3.8 does not read MAVEN_ARGS itself.
-  arguments=${MAVEN_ARGS:-}
-  unset MAVEN_ARGS
-  # shellcheck disable=SC2086  # A list of words.
-  exec "$installed" $arguments "$@"
+  exec "$installed" "$@"
 }
 exec sh "$maven/bin/mvn" "$@"

@@ -10,7 +10,7 @@ set "_maven=%MAVEN_USER_HOME%\wrapper\dists\maven-%_distributionSha256Sum:~0,12%
 if not exist "%_maven%\bin\mvn.cmd" "%_java%" "%~dp0.mvn\wrapper\InstallMaven.java" "%_distributionUrl%" %_distributionSha256Sum% "%_maven%"
 if not exist "%_maven%\bin\mvn.cmd" goto installed
 rem Without mvn.cmd, which does not find Maven's jar under Wine.
-set _properties="-Dmaven.home=%_maven%" "-Dclassworlds.conf=%_maven%\bin\m2.conf" "-Dlibrary.jansi.path=%_maven%\lib\jansi-native" "-Dmaven.multiModuleProjectDirectory=%~dp0."
+set _properties="-Dmaven.home=%_maven%" "-Dclassworlds.conf=%_maven%\bin\m2.conf" "-Dmaven.multiModuleProjectDirectory=%~dp0."
 "%_java%" "@%~dp0.mvn\jvm.config" --enable-native-access=ALL-UNNAMED %MAVEN_OPTS% %_properties% -cp "%_maven%\boot\*" org.codehaus.plexus.classworlds.launcher.Launcher %MAVEN_ARGS% %*
 exit /b %ERRORLEVEL%
 

@@ -33,7 +33,7 @@ fail() {
 identify() {
   local size version
   [[ -f $jar ]] || fail "$jar is missing"
-  [[ -n $java ]] || fail 'no java on the PATH; install a JDK 17 or newer, or set JAVA_HOME'
+  [[ -n $java ]] || fail 'no java on the PATH; install a JDK 25 or newer, or set JAVA_HOME'
   beside=$(CDPATH='' cd -P "${jar%/*}/" && pwd)
   cache=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/millrace
   name=${jar##*/}

@@ -3,7 +3,7 @@
 #
 #   scripts/image.sh [NAME...]   the image's names; by default millrace and millrace:VERSION
 #
-# Environment: ENGINE (docker if it is installed, else podman), BASE_IMAGE (another base with Java 17 or later, bash, perl and useradd), MAVEN_FLAGS.
+# Environment: ENGINE (docker if it is installed, else podman), BASE_IMAGE (another base with Java 25 or later, bash, perl and useradd), MAVEN_FLAGS.
 set -euo pipefail
 case ${1:-} in
   -*) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "${BASH_SOURCE[0]}"; exit 2 ;;

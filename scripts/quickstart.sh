@@ -142,7 +142,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 version=$(java_version)
 [[ ${version:-0} -ge $REQUIRED_JAVA ]] ||
-  fail "a JDK $REQUIRED_JAVA or newer is needed, this is ${version:-none}. Install one (Debian: apt-get install openjdk-17-jdk-headless) or set JAVA_HOME."
+  fail "a JDK $REQUIRED_JAVA or newer is needed, this is ${version:-none}. Install one (Debian 13: apt-get install openjdk-25-jdk-headless) or set JAVA_HOME."
 build_if_needed
 has_data=no
 [ ! -d "$DATA" ] || has_data=yes

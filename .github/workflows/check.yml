@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 60
     # As root on Debian, the check installs the JDK, Maven and its other tools. Debian's own Node is too old.
     container:
-      image: node:20-bookworm
+      image: node:26-trixie
       # The fault tests create network namespaces and mount small disks.
       options: --privileged --init --shm-size 1g
     env:
@@ -55,7 +55,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 21
+          java-version: 25
           cache: maven
       - uses: actions/cache@v4
         with:

@@ -22,7 +22,7 @@ jobs:
     timeout-minutes: 360
     # As root on Debian, the runs install most of their tools. Debian's own Node is too old.
     container:
-      image: node:20-bookworm
+      image: node:26-trixie
       # The runs create namespaces, mount disks and start containers, which cannot be stored on the container's own overlay.
       options: --privileged --init --shm-size 1g --volume /var/lib/containers
     env:

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: Render the manual
         run: ./mvnw --batch-mode --no-transfer-progress generate-resources
       - uses: actions/upload-pages-artifact@v4

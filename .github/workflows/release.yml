@@ -21,7 +21,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: Build and test the files
         run: |
           scripts/release.sh --no-image "$GITHUB_REF_NAME"

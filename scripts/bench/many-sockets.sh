@@ -24,5 +24,5 @@ MILLRACE_JAVA_OPTS="-XX:NativeMemoryTracking=summary ${MILLRACE_JAVA_OPTS:--Xmx5
 "$root/scripts/millrace" topic create events --partitions "${PARTITIONS:-4}" -b "127.0.0.1:$(node_port 1 tcp)"
 described=()
 for ((i = 1; i <= nodes; i++)); do described+=("$(node_port "$i" http):$(node_port "$i" bus):${pids[i]}"); done
-node --no-warnings --experimental-websocket "$root/scripts/bench/browsers/many-sockets.mjs" "$1" "$sockets" "${RATE:-3000}" \
+node --no-warnings "$root/scripts/bench/browsers/many-sockets.mjs" "$1" "$sockets" "${RATE:-3000}" \
   "${WARM_UP_SECONDS:-40}" "${MEASURED_SECONDS:-20}" "${described[@]}" | tee "$results"

@@ -31,7 +31,7 @@ ulimit -n "$(ulimit -Hn)"
 
 readonly REDIS_PORT=30010
 programs=$root/scripts/bench/socket-io
-node=(env "NODE_PATH=$work/node_modules" node --no-warnings --experimental-websocket --max-semi-space-size=64)
+node=(env "NODE_PATH=$work/node_modules" node --no-warnings --max-semi-space-size=64)
 
 # start_socket_io SCHEME [CERTIFICATE KEY]: Redis and the servers; sets urls, and pids with Redis's at 0.
 start_socket_io() {

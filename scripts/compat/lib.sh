@@ -199,7 +199,7 @@ kafkajs_modules() { npm_modules kafkajs; }
 
 # npm_modules CHECKS   the same for what the package.json of these checks names; copies the checks there
 npm_modules() {
-  command -v npm >/dev/null || compat_fail "no npm on the PATH; install Node.js 18 or newer"
+  command -v npm >/dev/null || compat_fail "no npm on the PATH; install Node.js 26 or newer"
   modules=$root/target/compat/$1
   mkdir -p "$modules"
   cp "$root/scripts/compat/run-check.cjs" "$root/scripts/compat/$1"/*.cjs "$modules/"

@@ -35,6 +35,6 @@ for part in "$@"; do
   if [[ $part == build ]]; then
     build
   else
-    JAR=${JAR:-$root/target/millrace.jar} NODE_EXTRA_CA_CERTS=chat.pem node --experimental-websocket "$part.mjs"
+    JAR=${JAR:-$root/target/millrace.jar} NODE_EXTRA_CA_CERTS=chat.pem node "$part.mjs"
   fi
 done

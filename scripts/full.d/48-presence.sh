@@ -27,7 +27,7 @@ export JAR=${JAR:-$root/target/millrace.jar}
 for part in "$@"; do
   case $part in
     build) "$root/scripts/full.d/48-chat.sh" build ;;
-    departures | restarts) node --experimental-websocket presence-tabs.mjs "$part" ;;
-    *) node --experimental-websocket presence-load.mjs "$part" ;;
+    departures | restarts) node presence-tabs.mjs "$part" ;;
+    *) node presence-load.mjs "$part" ;;
   esac
 done

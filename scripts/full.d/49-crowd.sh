@@ -29,7 +29,7 @@ await_that 60 'the administrator exists' has_password
 
 urls=()
 for i in 1 2 3; do urls+=("https://127.0.0.1:$(node_port "$i" http)"); done
-PASSWORD=$password NODES_DIR=$NODES_DIR NODE_EXTRA_CA_CERTS=$certificate node --no-warnings --experimental-websocket --max-semi-space-size=64 \
+PASSWORD=$password NODES_DIR=$NODES_DIR NODE_EXTRA_CA_CERTS=$certificate node --no-warnings --max-semi-space-size=64 \
   scripts/bench/browsers/crowd.mjs "${CLIENTS:-9000}" "$RATE" "${DOWN_SECONDS:-30}" "${urls[@]}" | while read -r word rest; do
   say "$word $rest"
   case $word in

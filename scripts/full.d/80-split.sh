@@ -93,7 +93,7 @@ begin() {
   for topic in $TOPIC inputs; do ask 1 "/v1/topics/$topic" -f -m 30 -H 'Content-Type: application/json' -d '{"partitions":1}' >/dev/null; done
   start_program java java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$NODES_DIR/classes:$1" split.JavaClients \
     "$RUN" "$(bootstrap 1 2 3)" "$3" "${kafka[@]}"
-  start_program javascript node --no-warnings --experimental-websocket $PROGRAMS/clients.mjs \
+  start_program javascript node --no-warnings $PROGRAMS/clients.mjs \
     "$RUN" "$2" "$(addresses http 1 2 3)" "$(bootstrap 1 2 3)" "${@:3}"
   await_that 30 'the readers have subscribed' has_signals java.ready javascript.ready
   touch "$RUN/write"

@@ -93,7 +93,7 @@ replace() {
   within 30 post 1 /v1/topics/presence '{"settings": {"presence.enable": true}}'
   start_proxy
   # Linux divides the CPU among sessions. The pages get their own, as each node does.
-  exec 4> >(exec setsid node --experimental-websocket src/test/resources/javascript/steady-pages.mjs http://127.0.0.1:30100 "$pages" \
+  exec 4> >(exec setsid node src/test/resources/javascript/steady-pages.mjs http://127.0.0.1:30100 "$pages" \
     >"$NODES_DIR/pages.log" 2>&1 3>&-)
   pages_pid=$!
   others+=("$pages_pid")

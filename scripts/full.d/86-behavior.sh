@@ -24,7 +24,7 @@ node_settings() {
 
 # observe I J JAR: what the programs see of an open node and a secured one, which run that jar.
 observe() {
-  node --no-warnings --experimental-websocket $PROGRAMS/observe.mjs "$NODES_DIR" "$RELEASED_JAR" "$3" \
+  node --no-warnings $PROGRAMS/observe.mjs "$NODES_DIR" "$RELEASED_JAR" "$3" \
     "$(node_port "$1" tcp)" "$(node_port "$2" tcp)" "$(node_data "$2")/admin.properties"
 }
 

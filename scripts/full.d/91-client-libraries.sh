@@ -57,7 +57,7 @@ in_javascript() {
   # shellcheck disable=SC2154
   sed -n '/^```js$/,/^```$/{/^```/!p}' "$root/docs/build/http-api.md" | sed "s|'http://.*/millrace.js'|'millrace'|; s|127.0.0.1:8080|$http|; \$aexport {};" >app.mts
   npx tsc --strict --module nodenext --target es2022 app.mts
-  timeout 20 node --experimental-websocket app.mjs >said || [[ $? -eq 124 ]] # It would go on.
+  timeout 20 node app.mjs >said || [[ $? -eq 124 ]] # It would go on.
   grep '^JFK boarding$' said
 }
 
@@ -65,9 +65,9 @@ compat_start
 scripts/millrace topic create flights notices -b "$tcp"
 check 'a Java program with the dependency writes and reads a record' in_java
 check 'a Java module writes and reads a record' in_java_module
-if node --experimental-websocket -e WebSocket 2>/dev/null; then
+if node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; then
   check 'a TypeScript program with the package writes and reads a record' in_javascript
 else
-  echo 'not run: the JavaScript client, which needs Node 20.10 or later'
+  echo 'not run: the JavaScript client, which needs Node 26 or later'
 fi
 compat_end

@@ -8,8 +8,8 @@ export CLIENT=javascript-package
 # shellcheck source=scripts/compat/lib.sh
 source scripts/compat/lib.sh
 
-if ! node --experimental-websocket -e WebSocket 2>/dev/null; then
-  echo 'not run: the JavaScript package, which needs Node 20.10 or later'
+if ! node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; then
+  echo 'not run: the JavaScript package, which needs Node 26 or later'
   exit 0
 fi
 
@@ -17,7 +17,7 @@ readonly GUIDE=$root/docs/build/javascript-client.md
 readonly BOOKED='3 seats, then APPEND_CONDITION_FAILED'
 export npm_config_audit=false npm_config_fund=false npm_config_loglevel=error npm_config_update_notifier=false
 
-in_node() { timeout 60 node --experimental-websocket "$@"; }
+in_node() { timeout 60 node "$@"; }
 strict_tsc() { npx --no -- tsc --strict --exactOptionalPropertyTypes --verbatimModuleSyntax --target es2022 "$@" bookings.ts; }
 
 # install_from SPEC: in place of the package that is installed.

@@ -44,6 +44,6 @@ for part in "$@"; do
   case $part in
     install) install ;;
     build) build ;;
-    *) node --experimental-websocket next-page.mjs ;;
+    *) node next-page.mjs ;;
   esac
 done

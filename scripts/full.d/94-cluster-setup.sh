@@ -60,7 +60,7 @@ refuses() {
 
 # javascript CA [PASSWORD]: writes a record with the JavaScript client.
 javascript() {
-  NODE_EXTRA_CA_CERTS=$1 timeout 60 node --experimental-websocket --no-warnings --input-type=module -e "
+  NODE_EXTRA_CA_CERTS=$1 timeout 60 node --no-warnings --input-type=module -e "
     import { Millrace } from '$PWD/src/main/resources/io/millrace/javascript/millrace.js';
     const [password] = process.argv.slice(1);
     const millrace = new Millrace($(<"$out/clients/urls.json"), { maxBlockMs: 5000, ...(password && { user: 'admin', password }) });

@@ -197,13 +197,13 @@ start_applications() {
   nginx_configuration >nginx.conf
   start_application nginx nginx -p "$PWD" -c nginx.conf -e stderr
   start_application backend env BROKERS="$urls" BROKER_USER=chat BROKER_PASSWORD="$PASSWORD" EVENTS_URL=/events/ \
-    node --experimental-websocket "$chat/start.js"
+    node "$chat/start.js"
   start_application shop "$python/bin/python" "$programs/shop.py" "$(sed -n 's/^bootstrap\.servers=//p' clients/kafka.properties)"
   start_service shipping ShippingService
   start_service bank BankService
   start_service billing BillingService
-  start_application board node --experimental-websocket "$programs/board.mjs" "$urls"
-  start_application mailer node --experimental-websocket "$chat/mailer.mjs" "$urls"
+  start_application board node "$programs/board.mjs" "$urls"
+  start_application mailer node "$chat/mailer.mjs" "$urls"
   expect 60 'the chat is served' grep -q 'The chat is at' backend.journal
   start_application tabs node "$chat/tabs.mjs" "$(command -v chromium)"
   expect 60 'two users have joined a room' has_noted $((joined + 2)) tabs joined

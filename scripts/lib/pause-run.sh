@@ -91,7 +91,7 @@ start_pause_clients() {
     java=("$PROXY_ADDRESS" websocket)
   fi
   (cd "$NODES_DIR" && jar xf "$jar" io/millrace/javascript)
-  start_program javascript node --no-warnings --experimental-websocket "$PAUSE_PROGRAMS/clients.mjs" \
+  start_program javascript node --no-warnings "$PAUSE_PROGRAMS/clients.mjs" \
     "$(readlink -f "$NODES_DIR")/io/millrace/javascript/millrace.js" "$http"
   start_program java env MILLRACE_LOG_LEVEL=INFO java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$jar" src/test/java/io/millrace/pauses/PauseClients.java "${java[@]}"
 }

@@ -5,7 +5,7 @@
 # shellcheck source=scripts/lib/maven.sh
 source "$(dirname "${BASH_SOURCE[0]}")/maven.sh"
 
-readonly REQUIRED_JAVA=17
+readonly REQUIRED_JAVA=25
 
 # fail MESSAGE: ends the script with an error.
 fail() {

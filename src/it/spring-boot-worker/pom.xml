@@ -7,7 +7,7 @@
   <version>1</version>
   <properties>
     <boot.version>3.5.16</boot.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencyManagement>

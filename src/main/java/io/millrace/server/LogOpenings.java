@@ -49,7 +49,7 @@ final class LogOpenings {
     long cpuNanos =
         running.keySet().stream()
             .mapToLong(
-                thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()))
+                thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()))
             .sum();
     return running.values().stream()
         .findFirst()

@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 /** The rules within classes: names, modifiers, and uses that have one place or none. */
 final class CodeRules {
 
-  /** The only class that may read the wall clock; everybody else is handed what it reads. */
   /** The packages of the commands, without those that only do work for them. */
   private static final String COMMANDS =
       ".cli.[access|bench|cluster|common|config|group|link|node|queue|records|restore|schema|topic|verify]";
 
+  /** The only class that may read the wall clock; everybody else is handed what it reads. */
   private static final String CLOCK_CLASS = "model.TimeSource";
 
   /** The classes that may ask for the size of the heap. Budgets get theirs from the first. */

@@ -361,13 +361,7 @@ process.exit(0);
 
     // when
     Programs.output(
-        Await.LIMIT,
-        "node",
-        "--experimental-websocket",
-        "--input-type=module",
-        "-e",
-        script,
-        "http://" + broker.http());
+        Await.LIMIT, "node", "--input-type=module", "-e", script, "http://" + broker.http());
 
     // then
     assertThat(broker.done("topic", "split", "pages", "--dry-run"))
@@ -512,7 +506,6 @@ process.exit(0);
                 Await.LIMIT,
                 "node",
                 "--no-warnings",
-                "--experimental-websocket",
                 "--input-type=module",
                 "-e",
                 script,

@@ -34,7 +34,7 @@ class RedeploymentTest {
 
     // when
     WeakReference<ClassLoader> loader = deploy(broker.tcpAddress());
-    deploy(broker.tcpAddress()); // Java 17 keeps the last loader that has compared records.
+    deploy(broker.tcpAddress());
 
     // then
     Await.until(

@@ -107,8 +107,7 @@ class VerticlesIT {
 
   static Stream<ThreadingModel> models() {
     return Stream.of(
-            ThreadingModel.EVENT_LOOP, ThreadingModel.WORKER, ThreadingModel.VIRTUAL_THREAD)
-        .limit(Runtime.version().feature() >= 21 ? 3 : 2);
+        ThreadingModel.EVENT_LOOP, ThreadingModel.WORKER, ThreadingModel.VIRTUAL_THREAD);
   }
 
   private String deploy(ThreadingModel model, Deployable verticle) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The shipped options of the JVM, on the JDK of the tests. Only Java 24 and later would warn. */
+/** The shipped options of the JVM, on the JDK of the tests. */
 class JvmOptionsIT {
   /** The first use of sun.misc.Unsafe in a node of a cluster. */
   static final class UnsafeUser {

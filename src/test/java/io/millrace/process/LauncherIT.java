@@ -75,8 +75,8 @@ class LauncherIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"17.0.15, true", "24, true", "25.0.3, false", "170, false"})
-  void shouldSlowTheSamplerOnlyOfAJdkThatHasOne(String version, boolean isSlowed) throws Exception {
+  @CsvSource({"1.8.0_402, true", "17.0.15, true", "24, true", "25.0.3, false", "170, false"})
+  void shouldRefuseOnlyAnOlderJava(String version, boolean isRefused) throws Exception {
     // given
     Path bin = Files.createDirectory(home.resolve("bin"));
     Files.copy(Path.of("scripts/millrace"), bin.resolve("millrace"));
@@ -86,12 +86,11 @@ class LauncherIT {
     Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
 
     // when
-    String options = errorsOf("serve");
+    String errors = errorsOf("serve");
 
     // then
-    assertThat(options.contains("-XX:PerfDataSamplingInterval=1000"))
-        .as(options)
-        .isEqualTo(isSlowed);
+    assertThat(errors.contains("is older than Java 25")).as(errors).isEqualTo(isRefused);
+    assertThat(errors.contains("-jar")).as(errors).isNotEqualTo(isRefused);
   }
 
   @ParameterizedTest

@@ -33,9 +33,8 @@ import org.jspecify.annotations.Nullable;
  * closes the connection before that, {@code WebSocketImpl.onComplete} calls {@code
  * TransportImpl.acknowledgeReception}, which throws an InternalError because nothing was asked for,
  * and neither {@code onClose} nor {@code onError} is ever called, whatever is requested later. (A
- * connection that is reset goes another way and is told.) Seen each time on Java 17 and 25. What
- * always shows the end is a send, which fails: so this sends pings, and takes a failed send for the
- * end.
+ * connection that is reset goes another way and is told.) Seen each time on Java 25. What always
+ * shows the end is a send, which fails: so this sends pings, and takes a failed send for the end.
  */
 final class PlainWebSocketReader implements AutoCloseable {
   private static final long CREDIT_RECORDS = 2_000;

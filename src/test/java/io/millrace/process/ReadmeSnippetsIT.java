@@ -101,7 +101,7 @@ class ReadmeSnippetsIT {
             .replaceFirst("'http://\\S*/millrace.js'", "'" + CLIENT.toUri() + "'"));
 
     // when
-    Process node = process("node", "--experimental-websocket", script.toString());
+    Process node = process("node", script.toString());
     String printed = firstLineWith("JFK", node);
 
     // then

@@ -92,7 +92,6 @@ class TruncatedPositionsIT {
     Process node =
         new ProcessBuilder(
                 "node",
-                "--experimental-websocket",
                 "--no-warnings",
                 "src/test/resources/javascript/truncation.mjs",
                 module,

@@ -103,8 +103,7 @@ final class WorkerFleet implements AutoCloseable {
               System.getProperty("java.class.path"),
               WorkerProgram.class.getName()));
     } else {
-      command.addAll(
-          List.of("node", "--experimental-websocket", "src/test/resources/javascript/worker.mjs"));
+      command.addAll(List.of("node", "src/test/resources/javascript/worker.mjs"));
     }
     command.add(plan.encode());
     Path log = Files.writeString(folder.resolve(name + ".log"), plan + "\n");

@@ -41,7 +41,7 @@ class JavaScriptClientIT {
   }
 
   static Process node(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("node", "--experimental-websocket"));
+    List<String> command = new ArrayList<>(List.of("node"));
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }

@@ -71,7 +71,6 @@ class JavaScriptPackageIT {
       // when // then
       run(
           "node",
-          "--experimental-websocket",
           SCRIPTS.resolve("schemas.mjs").toString(),
           copy.toUri().toString(),
           broker.uri("").toString());

@@ -463,7 +463,6 @@ final class KeyHistoryIT {
     // when // then
     run(
         "node",
-        "--experimental-websocket",
         "src/test/resources/javascript/history.mjs",
         module.toUri().toString(),
         "http://" + nodes.address(1, Listener.HTTP));

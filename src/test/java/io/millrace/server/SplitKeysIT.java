@@ -329,7 +329,6 @@ final class SplitKeysIT {
     Process node =
         new ProcessBuilder(
                 "node",
-                "--experimental-websocket",
                 "src/test/resources/javascript/splits.mjs",
                 module.toUri().toString(),
                 "http://" + nodes.address(1, Listener.HTTP))

@@ -33,7 +33,7 @@ class TicketReuseIT {
     Tools.requireNode();
     try (TestNodes nodes = TestNodes.start(folder, size, settings)) {
       // given
-      List<String> command = new ArrayList<>(List.of("node", "--experimental-websocket"));
+      List<String> command = new ArrayList<>(List.of("node"));
       command.addAll(List.of("src/test/resources/javascript/reuse.mjs", name, password(nodes)));
       nodes.ids().forEach(node -> command.add("http://" + nodes.address(node, Listener.HTTP)));
       Path errors = folder.resolve("errors");

@@ -33,10 +33,7 @@ final class NodeApplications implements AutoCloseable {
   private final Map<Integer, TableApplication.Listener> tables = new ConcurrentHashMap<>();
 
   NodeApplications() throws IOException {
-    process =
-        new ProcessBuilder("node", "--no-warnings", "--experimental-websocket", SCRIPT)
-            .redirectErrorStream(true)
-            .start();
+    process = new ProcessBuilder("node", "--no-warnings", SCRIPT).redirectErrorStream(true).start();
     input = process.outputWriter(StandardCharsets.UTF_8);
     new Thread(this::readOutput, "node-applications").start();
   }

@@ -21,7 +21,9 @@ public final class Tools {
   }
 
   public static void requireNode() {
-    require(succeeds("node --experimental-websocket -e WebSocket"), "Node 20.10 or later");
+    require(
+        succeeds("node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)'"),
+        "Node 26 or later");
   }
 
   private static void require(boolean isInstalled, String what) {

@@ -41,17 +41,7 @@ public final class Terminal {
   }
 
   private static Optional<Console> console() {
-    return Optional.ofNullable(System.console()).filter(Terminal::isTerminal);
-  }
-
-  /** From Java 22 on, redirected streams may have a console too. */
-  private static boolean isTerminal(Console console) {
-    try {
-      return Runtime.version().feature() < 22
-          || (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this Java lacks Console.isTerminal", e);
-    }
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal);
   }
 
   private static boolean isTerminal(int stream) {

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
  *   <li>It asks its transport for one message at a time, whatever was requested, and its demand
  *       stops at {@link Long#MAX_VALUE}, so {@code request(Long.MAX_VALUE)} cannot overflow. A slow
  *       reader of 400 messages of 50 KB with pings all the time was run 40 times with it on each of
- *       Java 17 and 25, without an error.
+ *       Java 25, without an error.
  *   <li>If the connection ends without a close frame while the transport was asked for nothing,
  *       that is before something is requested or while the listener is in {@code onText}, {@code
  *       TransportImpl.acknowledgeReception} throws an InternalError on the way, and the listener
