@@ -120,7 +120,7 @@ write_archive() {
   # The run ends before the second compiler has paid for itself.
   run_java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dvertx.disableDnsResolver=true -XX:DumpLoadedClassList="$work/loaded" \
     -jar "$jar" --training-run "$work" || return
-  # Threads that race list a lambda twice, on which JDK 17 crashes. Kafka's clients only served the run.
+  # Threads that race list a lambda twice, on which the JDK can crash. Kafka's clients only served the run.
   awk '!seen[$0]++ && !/^(@lambda-proxy )?org\/apache\/kafka\/clients\/(consumer|producer)\/internals/' "$work/loaded" >"$work/classes" || return
   run_java -Xshare:dump -XX:SharedClassListFile="$work/classes" -XX:SharedArchiveFile="$work/archive" -Xlog:cds=error -cp "$jar" || return
   read -r sum _ < <(cksum <"$work/archive") || return

@@ -31,8 +31,8 @@ LEAST_PORT=30011
 RABBITMQ_PORT=30012 # And the next three.
 gcc -O2 -o "$work/least-server" "$root/scripts/bench/anchors/least-server.c"
 if [[ $systems == *rabbitmq* ]]; then
-  rabbit_libraries=$root/target/compat/rabbitmq-stream-1.13.1
-  maven_libraries "$rabbit_libraries" com.rabbitmq:stream-client:1.13.1 org.slf4j:slf4j-nop:1.7.36
+  rabbit_libraries=$root/target/compat/rabbitmq-stream-1.13.2
+  maven_libraries "$rabbit_libraries" com.rabbitmq:stream-client:1.13.2 org.slf4j:slf4j-nop:1.7.36
   javac -cp "$rabbit_libraries/*" -d "$work/classes" "$root/scripts/bench/anchors/RabbitStream.java"
 fi
 

@@ -11,7 +11,7 @@
   </properties>
   <dependencies>
     <dependency>
-      <groupId>com.rabbitmq</groupId><artifactId>stream-client</artifactId><version>1.13.1</version>
+      <groupId>com.rabbitmq</groupId><artifactId>stream-client</artifactId><version>1.13.2</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
@@ -58,12 +58,12 @@
       <groupId>org.apache.flink</groupId><artifactId>flink-table-common</artifactId><version>${flink.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.20.5</version></dependency>
+    <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.27.0</version></dependency>
     <dependency>
       <groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId><version>5.5.1</version>
     </dependency>
     <dependency>
-      <groupId>org.json</groupId><artifactId>json</artifactId><version>20250517</version>
+      <groupId>org.json</groupId><artifactId>json</artifactId><version>20261213</version>
     </dependency>
   </dependencies>
   <build>

@@ -12,7 +12,7 @@ root=$(realpath -m "${ARM64_HOME:-target/arm64}")
 if [[ ! -e $root/ready ]]; then
   [[ $(id -u) -eq 0 ]] || { echo 'not run: the smoke test for Arm64 (needs root)' && exit 0; }
   work=$(mktemp -d "$root.XXXXXX")
-  mmdebstrap --quiet --arch=arm64 --variant=extract --include=openjdk-17-jre-headless bookworm "$work"
+  mmdebstrap --quiet --arch=arm64 --variant=extract --include=openjdk-25-jre-headless trixie "$work"
   # Absolute links would lead out of the folder.
   find "$work/usr/lib/jvm" -type l -lname '/*' | while read -r link; do ln -sfn "$root$(readlink "$link")" "$link"; done
   # The emulator prefers the folder's paths to the machine's.
@@ -22,5 +22,5 @@ if [[ ! -e $root/ready ]]; then
 fi
 
 java -XX:TieredStopAtLevel=1 -cp target/millrace.jar src/test/java/io/millrace/process/Smoke.java \
-  qemu-aarch64 -cpu neoverse-n1 -L "$root" "$root/usr/lib/jvm/java-17-openjdk-arm64/bin/java" \
+  qemu-aarch64 -cpu neoverse-n1 -L "$root" "$root/usr/lib/jvm/java-25-openjdk-arm64/bin/java" \
   -XX:TieredStopAtLevel=1 -XX:+UseSerialGC @conf/server.jvm.options -jar target/millrace.jar

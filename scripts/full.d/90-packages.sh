@@ -78,7 +78,7 @@ mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet -Pquick,package
 package=$(ls target/millrace_*_all.deb)
 say "built: $package, $(ls target/millrace-*.tar.gz)"
 
-debootstrap --variant=minbase --include=adduser,openjdk-17-jre-headless,ca-certificates bookworm "$root" >"$work/debootstrap.log" ||
+debootstrap --variant=minbase --include=adduser,openjdk-25-jre-headless,ca-certificates trixie "$root" >"$work/debootstrap.log" ||
   { tail "$work/debootstrap.log" >&2; fail 'no new Debian root'; }
 mount -t proc proc "$root/proc"
 mount --rbind /dev "$root/dev" && mount --make-rslave "$root/dev"

@@ -9,11 +9,12 @@ source scripts/lib/prerequisites.sh
 readonly WINE=/usr/lib/wine/wine64 SERVER=/usr/lib/wine/wineserver64
 can_run 'the smoke test under Wine' wine "$WINE:wine64" || exit 0
 home=$(realpath -m "${WINDOWS_HOME:-target/windows}")
-# Java 21 crashes under Wine 8 when it lists the network interfaces.
-jdk=$home/jdk17/Library/lib/jvm
+# Under Wine 8, Java crashes when it lists the network interfaces.
+[[ $("$WINE" --version) != wine-[0-8].* ]] || { echo 'not run: the smoke test under Wine (needs Wine 9 or later)' && exit 0; }
+jdk=$home/jdk25/Library/lib/jvm
 if [[ ! -d $jdk ]]; then
   command -v micromamba >/dev/null || { echo 'not run: the smoke test under Wine (needs micromamba)' && exit 0; }
-  micromamba create -q -y -p "$home/jdk17" -c conda-forge --platform win-64 --no-deps openjdk=17
+  micromamba create -q -y -p "$home/jdk25" -c conda-forge --platform win-64 --no-deps openjdk=25
 fi
 
 # Without .NET and the browser engine, which Wine would download.
