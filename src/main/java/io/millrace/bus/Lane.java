@@ -48,21 +48,20 @@ enum Lane {
 
   /** The lane of a message. */
   static Lane of(BusMessage message) {
-    if (message instanceof RaftEnvelope) {
-      return METADATA_LOG;
-    } else if (message instanceof RelayEnvelope envelope) {
-      return envelope.sizeBytes() > 0 ? RELAY : CONTROL;
-    } else if (message instanceof ReplicaFetchRequest) {
-      return FETCHES;
-    } else if (message instanceof ReplyBatch mail) {
-      for (BusMessage reply : mail.replies()) {
-        if (!isControl(reply)) {
-          return RECORDS;
+    return switch (message) {
+      case RaftEnvelope _ -> METADATA_LOG;
+      case RelayEnvelope envelope -> envelope.sizeBytes() > 0 ? RELAY : CONTROL;
+      case ReplicaFetchRequest _ -> FETCHES;
+      case ReplyBatch mail -> {
+        for (BusMessage reply : mail.replies()) {
+          if (!isControl(reply)) {
+            yield RECORDS;
+          }
         }
+        yield mail.replies().isEmpty() ? RECORDS : CONTROL;
       }
-      return mail.replies().isEmpty() ? RECORDS : CONTROL;
-    }
-    return isControl(message) ? CONTROL : RECORDS;
+      default -> isControl(message) ? CONTROL : RECORDS;
+    };
   }
 
   private static boolean isControl(BusMessage message) {

@@ -34,24 +34,24 @@ public final class Checker {
 
   /** Takes the next event. */
   public void accept(HistoryEvent event) {
-    if (event instanceof HistoryEvent.Run begins) {
-      begin(begins);
-    } else if (event instanceof HistoryEvent.Sent sent) {
-      sends.onSent(sent);
-      ackTimes.onSent(sent);
-    } else if (event instanceof HistoryEvent.Transaction transaction) {
-      transactions.on(transaction);
-      finalLog.onTransaction();
-      ackTimes.onTransaction(transaction);
-    } else if (event instanceof HistoryEvent.Acked acked) {
-      sends.onAcked(acked);
-      ackTimes.onAcked(acked);
-    } else if (event instanceof HistoryEvent.Failed failed) {
-      sends.onFailed(failed.value());
-    } else if (event instanceof HistoryEvent.Unknown unknown) {
-      sends.onUnknown(unknown.value());
-    } else {
-      acceptSeen(event);
+    switch (event) {
+      case HistoryEvent.Run begins -> begin(begins);
+      case HistoryEvent.Sent sent -> {
+        sends.onSent(sent);
+        ackTimes.onSent(sent);
+      }
+      case HistoryEvent.Transaction transaction -> {
+        transactions.on(transaction);
+        finalLog.onTransaction();
+        ackTimes.onTransaction(transaction);
+      }
+      case HistoryEvent.Acked acked -> {
+        sends.onAcked(acked);
+        ackTimes.onAcked(acked);
+      }
+      case HistoryEvent.Failed failed -> sends.onFailed(failed.value());
+      case HistoryEvent.Unknown unknown -> sends.onUnknown(unknown.value());
+      default -> acceptSeen(event);
     }
   }
 

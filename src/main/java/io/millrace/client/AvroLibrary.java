@@ -226,7 +226,7 @@ final class AvroLibrary {
         } else if (!(e.getCause() instanceof EOFException)) {
           throw e;
         }
-        Object unused = read(asWritten, bytes, start);
+        var _ = read(asWritten, bytes, start);
         return readUnchecked(reader, bytes, start);
       }
     };

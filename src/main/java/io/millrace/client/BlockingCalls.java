@@ -41,7 +41,7 @@ final class BlockingCalls {
     if (!isNettyStarted && System.getProperty(NETTY_EVENTS) == null) {
       System.setProperty(NETTY_EVENTS, "false");
       try {
-        int unused = PlatformDependent.javaVersion();
+        var _ = PlatformDependent.javaVersion();
       } finally {
         System.clearProperty(NETTY_EVENTS);
       }

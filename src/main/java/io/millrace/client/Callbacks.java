@@ -46,6 +46,7 @@ final class Callbacks {
   }
 
   /** True if handlers run on worker threads or virtual threads. */
+  @SuppressWarnings("ReferenceEquality") // The same context.
   boolean isOffLoop() {
     ContextInternal context = creator;
     return context != null && context != loop;
@@ -117,6 +118,7 @@ final class Callbacks {
    * Calls a handler. Off the loop, it begins when the one before has returned: a context alone
    * would begin it as soon as a virtual thread awaits something.
    */
+  @SuppressWarnings("ReferenceEquality") // The same context.
   void inOrder(Runnable call) {
     ContextInternal context = creator;
     if (context == null) {
@@ -148,6 +150,7 @@ final class Callbacks {
   }
 
   /** The executor of handlers whose calls may overlap. */
+  @SuppressWarnings("ReferenceEquality") // The same context.
   Executor executor(EventLoop own) {
     ContextInternal context = creator;
     return context == null || context == loop

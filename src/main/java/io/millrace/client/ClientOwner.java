@@ -55,6 +55,7 @@ final class ClientOwner {
    * Ends a verticle's hook on its context, so that the callbacks of the last sends run before that
    * closes.
    */
+  @SuppressWarnings("ReferenceEquality") // The same deployment.
   private static Completable<Void> afterCallbacks(CloseFuture lifetime, Completable<Void> done) {
     ContextInternal context = ContextInternal.current();
     return context != null && context.isDeployment() && context.closeFuture() == lifetime

@@ -168,7 +168,7 @@ public final class ClientSettings {
     if (values.get(SASL_USERNAME).isEmpty() != password(values).isEmpty()) {
       throw contradiction("sasl.username and sasl.password belong together: give both or none");
     }
-    ClientLogin unused = ClientLogin.of(values);
+    var _ = ClientLogin.of(values);
     Optional<String> unusedToken = token(values);
     BrokerAddress.listOf(values);
     return values;

@@ -86,6 +86,7 @@ final class ConnectionMoves {
             });
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same connection.
   private void moveWhenIdle(Wire from, NodeProbe probe, int leftMs) {
     if (leftMs <= 0
         || !probe.isOpen()

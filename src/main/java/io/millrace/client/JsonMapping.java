@@ -154,7 +154,7 @@ final class JsonMapping {
   }
 
   private byte[] write(Class<?> type, Object value) throws IOException {
-    boolean unused = checked.get(type);
+    var _ = checked.get(type);
     try {
       return mapper.writeValueAsBytes(value);
     } catch (JsonMappingException e) {

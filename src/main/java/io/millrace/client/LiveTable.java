@@ -193,7 +193,7 @@ public final class LiveTable {
    * @param sendsKeys false to read all keys, and choose among them here
    */
   private synchronized void load(boolean sendsKeys) {
-    var unused = stop();
+    var _ = stop();
     beginLoading();
     Load begun = new Load(query, sendsKeys);
     load = begun;
@@ -276,6 +276,7 @@ public final class LiveTable {
       return load == this && !hasFailed;
     }
 
+    @SuppressWarnings("ReferenceEquality") // The same map, not an equal one.
     private void onRecord(ConsumerRecord received) {
       // A copy, since a row would keep its whole batch in memory.
       ConsumerRecord row = withBuffers(received, Buffers::copy);
@@ -358,7 +359,7 @@ public final class LiveTable {
         if (failure instanceof StreamException refusal && WITHDRAWALS.contains(refusal.code())) {
           shown = new ConcurrentHashMap<>();
         }
-        var unused = close();
+        var _ = close();
         pending = takeReady(Future.failedFuture(failure));
         loop.schedule(BACKOFF.delayMs(++failures), this::retry);
       }

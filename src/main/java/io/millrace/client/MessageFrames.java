@@ -32,7 +32,7 @@ final class MessageFrames {
     ByteBuf frame = Unpooled.buffer();
     try {
       frames.encode(first, frame);
-      SpecificRecord unused = frames.decode(frame.nioBuffer());
+      var _ = frames.decode(frame.nioBuffer());
     } finally {
       frame.release();
     }

@@ -68,7 +68,7 @@ public final class MillraceClient {
     Stream.of(ProducerSettings.all(), ConsumerSettings.all(), QueueWorkerSettings.all())
         .flatMap(List::stream)
         .forEach(setting -> known.putIfAbsent(setting.name(), setting));
-    SettingValues unused = KafkaCounterparts.parse(List.copyOf(known.values()), settings);
+    var _ = KafkaCounterparts.parse(List.copyOf(known.values()), settings);
     return new MillraceClient(Objects.requireNonNull(vertx, "vertx"), Map.copyOf(settings));
   }
 

@@ -111,7 +111,7 @@ final class PasswordLogin implements ClientLogin {
     try {
       if (message.getDone()) {
         if (!client.isComplete()) {
-          byte[] unused = client.evaluateChallenge(challenge);
+          var _ = client.evaluateChallenge(challenge);
         }
         done = client.isComplete();
         return null;

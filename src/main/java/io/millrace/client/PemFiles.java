@@ -56,7 +56,7 @@ final class PemFiles {
 
   private static void check(String files, Callable<?> parser) {
     try {
-      Object unused = parser.call();
+      var _ = parser.call();
     } catch (StreamException e) {
       throw e;
     } catch (Exception e) {

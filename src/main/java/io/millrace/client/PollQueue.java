@@ -6,6 +6,7 @@ import io.millrace.model.StreamException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -250,6 +251,6 @@ final class PollQueue<T> {
     }
     waitingAmount = waitingAmount.plus(-taken.size(), -bytes);
     recordsBeforeDeferred -= deferred == null ? 0 : taken.size();
-    return taken;
+    return Collections.unmodifiableList(taken);
   }
 }

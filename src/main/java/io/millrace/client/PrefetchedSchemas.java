@@ -137,7 +137,7 @@ final class PrefetchedSchemas implements Schemas {
     V get() {
       Future<V> known = answer;
       if (known == null || isDue()) {
-        var unused = fetch();
+        var _ = fetch();
       }
       if (known == null) {
         throw new StreamException(
@@ -249,7 +249,7 @@ final class PrefetchedSchemas implements Schemas {
     ByteBuffer none = ByteBuffer.allocate(0);
     ParsedSchema schema =
         registry.named(key.subject(), new SchemaPrefix(key.id(), key.guid(), none, none));
-    var unused = entry(key.subject()).ask();
+    var _ = entry(key.subject()).ask();
     return schema;
   }
 

@@ -375,6 +375,7 @@ final class ProduceBatch {
    * @param baseOffset of the first record, -1 if not known
    * @param logAppendTimeMs the broker's time, -1 if the records keep theirs
    */
+  @SuppressWarnings("ReferenceEquality") // A marker object.
   void succeed(long baseOffset, long logAppendTimeMs, EventLoop loop) {
     int count = builder.recordCount();
     for (int i = 0; i < count; i++) {

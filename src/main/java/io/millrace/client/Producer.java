@@ -77,6 +77,7 @@ public final class Producer {
   private volatile java.util.function.Consumer<Throwable> onForgottenFailure =
       failure -> LOG.warn("A record was not sent: {}", failure.getMessage());
 
+  @SuppressWarnings("ReferenceEquality") // The built-in partitioner itself.
   Producer(
       SettingValues settings,
       Partitioner partitioner,

@@ -168,6 +168,7 @@ final class ProducerTopics {
    *
    * @param shown its settings, as far as they were given and this user may see them
    */
+  @SuppressWarnings("ReferenceEquality") // The built-in partitioner itself.
   void onTopic(String topic, String topicId, int partitions, Map<String, String> shown) {
     TopicQueues queues = topics.get(topic);
     if (queues == null || partitions == 0) {

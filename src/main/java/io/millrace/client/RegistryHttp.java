@@ -57,7 +57,7 @@ final class RegistryHttp {
         if (begun.size() < urls.size()) {
           Attempt next = begin((first + begun.size()) % urls.size(), path, json);
           begun.add(next);
-          var unused = next.response().whenComplete((response, failure) -> ended.add(next));
+          var _ = next.response().whenComplete((response, failure) -> ended.add(next));
         }
         Attempt attempt = ended.poll(NEXT_ADDRESS_MS, TimeUnit.MILLISECONDS);
         if (attempt != null) {

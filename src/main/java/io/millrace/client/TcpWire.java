@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -89,7 +88,7 @@ final class TcpWire extends ChannelDuplexHandler implements Wire {
 
   private void write(ByteBuf frame) {
     // A frame that cannot be written was released by the channel, whose closing is told by itself.
-    ChannelFuture unused = vertxHandler.write(frame, vertxHandler.voidPromise());
+    var _ = vertxHandler.write(frame, vertxHandler.voidPromise());
   }
 
   @Override

@@ -163,6 +163,7 @@ final class TopicQueues {
     return Objects.requireNonNull(queues).size();
   }
 
+  @SuppressWarnings("ReferenceEquality") // The built-in partitioner itself.
   private int choose(ProducerRecord record, int partitionCount) {
     int chosen = record.partition();
     if (chosen == ProducerRecord.ANY_PARTITION) {

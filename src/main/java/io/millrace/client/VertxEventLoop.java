@@ -51,6 +51,7 @@ final class VertxEventLoop implements EventLoop {
   }
 
   /** The caller's context without a request's local values; null if it has none of this Vert.x. */
+  @SuppressWarnings("ReferenceEquality") // The same instance of Vert.x.
   static @Nullable ContextInternal currentContext(Vertx vertx) {
     ContextInternal current = ContextInternal.current();
     return current != null && current.owner() == vertx ? current.unwrap() : null;
@@ -93,7 +94,7 @@ final class VertxEventLoop implements EventLoop {
   /** Netty keeps running tasks that add tasks, but takes scheduled ones only after it has read. */
   @Override
   public void executeAfterIo(Runnable task) {
-    var unused =
+    var _ =
         context.nettyEventLoop().schedule(() -> context.dispatch(task), 0, TimeUnit.NANOSECONDS);
   }
 

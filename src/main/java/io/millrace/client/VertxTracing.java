@@ -59,7 +59,7 @@ final class VertxTracing {
             "millrace_send",
             fields::put,
             TAGS);
-    var unused =
+    var _ =
         outcome.whenComplete(
             (written, failure) -> {
               // A write whose condition does not hold is cancelled, and is no error.

@@ -10,6 +10,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -135,7 +136,7 @@ final class LoopbackName {
             each.inetAddresses().forEach(own::add);
           }
         }
-        return own;
+        return Collections.unmodifiableList(own);
       } catch (SocketException e) {
         return List.of(); // The routes may still tell the address.
       }

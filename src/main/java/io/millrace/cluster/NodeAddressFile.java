@@ -8,6 +8,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -45,7 +46,7 @@ final class NodeAddressFile {
         addresses.put(
             new NodeId(Integer.parseInt(node)), HostPort.parse(NAME, lines.getProperty(node)));
       }
-      return addresses;
+      return Collections.unmodifiableMap(addresses);
     } catch (IOException | IllegalArgumentException | StreamException e) {
       LOG.warn("ignoring {}, which cannot be read: {}", file, e.toString());
       return Map.of();

@@ -61,7 +61,7 @@ public final class ProblemLog {
         lasting.add(problem.since(firstMs));
       }
     }
-    lasting.sort(Comparator.comparing(Problem::kind).thenComparing(Problem::sinceMs));
+    lasting.sort(Comparator.comparing(Problem::kind).thenComparingLong(Problem::sinceMs));
     return lasting;
   }
 

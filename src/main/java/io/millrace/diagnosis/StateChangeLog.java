@@ -7,6 +7,7 @@ import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -140,7 +141,7 @@ final class StateChangeLog {
         .forEach(node -> changes.add("replica is being added: nodeId=" + node));
     without(before.replicas(), now.replicas())
         .forEach(node -> changes.add("replica is removed: nodeId=" + node));
-    return changes;
+    return Collections.unmodifiableList(changes);
   }
 
   private static boolean losesRecords(PartitionImage before, PartitionImage now) {

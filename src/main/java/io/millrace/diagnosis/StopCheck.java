@@ -9,6 +9,7 @@ import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ public final class StopCheck {
     List<String> objections = new ArrayList<>();
     ofVoters().ifPresent(objections::add);
     harmed.forEach((harm, partitions) -> objections.add(named(partitions, isVisible) + " " + harm));
-    return objections;
+    return Collections.unmodifiableList(objections);
   }
 
   private Optional<String> ofVoters() {

@@ -50,7 +50,7 @@ public final class AcceptPace extends ChannelInboundHandlerAdapter {
     }
     Runnable onSetUp = () -> context.executor().execute(() -> count(context, -1));
     // Netty runs tasks before it reads again; timers wait for that.
-    var unused = connection.eventLoop().schedule(onSetUp, 1, TimeUnit.NANOSECONDS);
+    var _ = connection.eventLoop().schedule(onSetUp, 1, TimeUnit.NANOSECONDS);
     count(context, 1);
   }
 

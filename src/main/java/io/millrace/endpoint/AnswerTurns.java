@@ -44,7 +44,7 @@ public final class AnswerTurns {
     if (hasWritten && !isWaiting && ++answers >= ANSWERS_PER_TURN) {
       setWaiting(true);
       // A plain task could run before the loop has polled its sockets again.
-      var unused = loop.schedule(() -> setWaiting(false), 0, TimeUnit.MILLISECONDS);
+      var _ = loop.schedule(() -> setWaiting(false), 0, TimeUnit.MILLISECONDS);
     }
   }
 

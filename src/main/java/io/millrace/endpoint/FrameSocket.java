@@ -158,11 +158,11 @@ public final class FrameSocket {
   private void sendNow(Object message) {
     if (message == LAST) {
       ChannelFuture written = channel.writeAndFlush(Unpooled.EMPTY_BUFFER);
-      var unused = written.addListener(ChannelFutureListener.CLOSE);
+      var _ = written.addListener(ChannelFutureListener.CLOSE);
       return;
     }
     // A failed write closes the connection, and that is how the failure is noticed.
-    var unused = channel.write(message, channel.voidPromise());
+    var _ = channel.write(message, channel.voidPromise());
     if (!flushScheduled) {
       flushScheduled = true;
       channel.executor().execute(this::flush);
@@ -332,6 +332,6 @@ public final class FrameSocket {
   }
 
   private void closeNow() {
-    var unused = channel.close();
+    var _ = channel.close();
   }
 }

@@ -103,7 +103,7 @@ final class HandshakeTurns {
               turn.forEach(Runnable::run);
             } finally {
               // Netty runs tasks before it reads again; timers wait for that.
-              var unused = loop.schedule(next, 1, TimeUnit.NANOSECONDS);
+              var _ = loop.schedule(next, 1, TimeUnit.NANOSECONDS);
             }
           });
     }

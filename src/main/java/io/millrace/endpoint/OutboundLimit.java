@@ -139,7 +139,7 @@ public final class OutboundLimit extends ChannelDuplexHandler {
     update();
     if (countedBytes > 0 && !lookingAgain) {
       lookingAgain = true;
-      var unused =
+      var _ =
           channel
               .eventLoop()
               .schedule(

@@ -54,7 +54,7 @@ final class QueuedTlsHandler extends SslHandler {
     super.handlerAdded(context);
     AcceptPace.applyTo(context.channel());
     if (!memory.hasRoomFor(SocketMemory.Use.CONNECTION)) {
-      var unused = context.close();
+      var _ = context.close();
       return;
     }
     int engineBytes =
@@ -87,7 +87,7 @@ final class QueuedTlsHandler extends SslHandler {
       context.fireUserEventTriggered(
           new SslHandshakeCompletionEvent(
               new SSLException("handshake timed out after " + timeoutMs + "ms")));
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 }

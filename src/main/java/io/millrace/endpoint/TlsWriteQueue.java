@@ -95,7 +95,7 @@ final class TlsWriteQueue {
     if (!waiting.isEmpty() && turnBytes >= TURN_BYTES) {
       awaitsTurn = true;
       // Unlike a plain task, a scheduled one lets the loop serve its other sockets first.
-      var unused = channel.executor().schedule(this::nextTurn, 0, TimeUnit.NANOSECONDS);
+      var _ = channel.executor().schedule(this::nextTurn, 0, TimeUnit.NANOSECONDS);
     } else if (!waiting.isEmpty()) {
       outbound.whenWritable(this::drain);
     }

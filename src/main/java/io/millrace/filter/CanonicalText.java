@@ -33,16 +33,13 @@ final class CanonicalText {
   }
 
   private static String testOf(Condition condition) {
-    if (condition instanceof Condition.In in) {
-      return "in" + inAnyOrder(in.literals().stream().map(CanonicalText::of));
-    } else if (condition instanceof Condition.Below below) {
-      return (below.isInclusive() ? "<=" : "<") + of(below.literal());
-    } else if (condition instanceof Condition.StartsWith startsWith) {
-      return "starts" + of(startsWith.prefix());
-    } else if (condition instanceof Condition.Like like) {
-      return "like" + quoted(like.pattern().source());
-    }
-    return condition instanceof Condition.HasElement has ? "has" + of(has.literal()) : "null";
+    return switch (condition) {
+      case Condition.In in -> "in" + inAnyOrder(in.literals().stream().map(CanonicalText::of));
+      case Condition.Below below -> (below.isInclusive() ? "<=" : "<") + of(below.literal());
+      case Condition.StartsWith startsWith -> "starts" + of(startsWith.prefix());
+      case Condition.Like like -> "like" + quoted(like.pattern().source());
+      default -> condition instanceof Condition.HasElement has ? "has" + of(has.literal()) : "null";
+    };
   }
 
   private static String of(Datum literal) {

@@ -26,18 +26,17 @@ final class KeyBounds {
   }
 
   private static @Nullable KeyRanges of(Condition condition) {
-    if (condition instanceof Condition.In in) {
-      return of(in.field(), in.literals(), false);
-    } else if (condition instanceof Condition.StartsWith start) {
-      return of(start.field(), Set.of(start.prefix()), true);
-    } else if (condition instanceof Condition.And and) {
-      return and.parts().stream()
-          .map(KeyBounds::of)
-          .filter(Objects::nonNull)
-          .reduce(KeyRanges::intersect)
-          .orElse(null);
-    }
-    return condition instanceof Condition.Or or ? union(or.parts()) : null;
+    return switch (condition) {
+      case Condition.In in -> of(in.field(), in.literals(), false);
+      case Condition.StartsWith start -> of(start.field(), Set.of(start.prefix()), true);
+      case Condition.And and ->
+          and.parts().stream()
+              .map(KeyBounds::of)
+              .filter(Objects::nonNull)
+              .reduce(KeyRanges::intersect)
+              .orElse(null);
+      default -> condition instanceof Condition.Or or ? union(or.parts()) : null;
+    };
   }
 
   private static @Nullable KeyRanges of(Field field, Set<Datum> literals, boolean arePrefixes) {

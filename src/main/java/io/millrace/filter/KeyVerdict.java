@@ -19,17 +19,18 @@ final class KeyVerdict {
   }
 
   private static Truth ofPart(Condition condition, RecordFields marker) {
-    if (condition instanceof Condition.And all) {
-      return until(Truth.FALSE, Truth.TRUE, all.parts(), marker);
-    } else if (condition instanceof Condition.Or any) {
-      return until(Truth.TRUE, Truth.FALSE, any.parts(), marker);
-    } else if (condition instanceof Condition.Not not) {
-      Truth truth = ofPart(not.negated(), marker);
-      return truth == Truth.UNKNOWN ? truth : Truth.of(truth == Truth.FALSE);
-    }
-    return condition.fields().allMatch(marker::isKnownOfErased)
-        ? condition.test(marker)
-        : Truth.UNKNOWN;
+    return switch (condition) {
+      case Condition.And all -> until(Truth.FALSE, Truth.TRUE, all.parts(), marker);
+      case Condition.Or any -> until(Truth.TRUE, Truth.FALSE, any.parts(), marker);
+      case Condition.Not not -> {
+        Truth truth = ofPart(not.negated(), marker);
+        yield truth == Truth.UNKNOWN ? truth : Truth.of(truth == Truth.FALSE);
+      }
+      default ->
+          condition.fields().allMatch(marker::isKnownOfErased)
+              ? condition.test(marker)
+              : Truth.UNKNOWN;
+    };
   }
 
   private static Truth until(

@@ -50,7 +50,7 @@ final class Projection {
       if (paths.size() == MAX_PATHS) {
         throw text.invalid(text.position(), "expected at most " + MAX_PATHS + " paths");
       }
-      var unused = text.take("value.");
+      var _ = text.take("value.");
       paths.add(text.steps(new ArrayList<>(List.of(text.name())), false));
     } while (text.take(","));
     if (!text.isAtEnd()) {

@@ -349,11 +349,11 @@ public final class Query {
   public boolean matches(RecordFields record) {
     if (record.isErasure()) {
       boolean passes = tellsErasures && mayHaveErasedMatches(record);
-      var unused = record.takeMissed();
+      var _ = record.takeMissed();
       return passes;
     }
     if (allowed != null && allowed.test(record) != Condition.Truth.TRUE) {
-      var unused = record.takeMissed();
+      var _ = record.takeMissed();
       return false;
     }
     return asked.test(record) == Condition.Truth.TRUE;
@@ -378,7 +378,7 @@ public final class Query {
   public void appendTo(RecordBatchBuilder batch, RecordFields record) {
     if (record.isErasure()) {
       record.appendErasureTo(batch, allows(record) == Condition.Truth.TRUE, isOfTable);
-      var unused = record.takeMissed();
+      var _ = record.takeMissed();
     } else if (view != null && select != null) {
       record.appendResolvedTo(batch, view, chosen, shown(record.headers()));
     } else {

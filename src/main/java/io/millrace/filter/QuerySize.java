@@ -77,15 +77,14 @@ public record QuerySize(int ownBytes, int maxTerms) {
   }
 
   private static Collection<Datum> literalsOf(Condition condition) {
-    if (condition instanceof Condition.In in) {
-      return in.literals();
-    } else if (condition instanceof Condition.StartsWith start) {
-      return List.of(start.prefix());
-    } else if (condition instanceof Condition.Below below) {
-      return List.of(below.literal());
-    }
-    return condition instanceof Condition.HasElement element
-        ? List.of(element.literal())
-        : List.of();
+    return switch (condition) {
+      case Condition.In in -> in.literals();
+      case Condition.StartsWith start -> List.of(start.prefix());
+      case Condition.Below below -> List.of(below.literal());
+      default ->
+          condition instanceof Condition.HasElement element
+              ? List.of(element.literal())
+              : List.of();
+    };
   }
 }

@@ -38,7 +38,7 @@ final class QueryText {
   private QueryText(String parameter, String text, int maxBytes, String counted) {
     this.parameter = parameter;
     this.text = text;
-    var unused = measure(0, text.length(), maxBytes, maxBytes + " bytes" + counted);
+    var _ = measure(0, text.length(), maxBytes, maxBytes + " bytes" + counted);
   }
 
   /** A text whose lists may be long. Its parser calls {@link #requireShort} for the other parts. */

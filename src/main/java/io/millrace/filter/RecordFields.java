@@ -201,7 +201,7 @@ public final class RecordFields {
 
   /** Decodes the value now, so that {@link #appendTo} does not need the decoder. */
   void decodeValue(@Nullable ValueView view) {
-    var unused = valueIn(view).bySchema();
+    var _ = valueIn(view).bySchema();
   }
 
   /**

@@ -19,28 +19,29 @@ record Term(Field field, Datum literal, boolean isPrefix) {
    * @param cost of one term
    */
   static @Nullable List<Term> requiredBy(Condition condition, ToLongFunction<Term> cost) {
-    if (condition instanceof Condition.In in) {
-      return in.literals().stream().map(literal -> new Term(in.field(), literal, false)).toList();
-    } else if (condition instanceof Condition.StartsWith start) {
-      return List.of(new Term(start.field(), start.prefix(), true));
-    } else if (condition instanceof Condition.And and) {
-      return and.parts().stream()
-          .map(part -> requiredBy(part, cost))
-          .filter(Objects::nonNull)
-          .min(Comparator.comparingLong(terms -> terms.stream().mapToLong(cost).sum()))
-          .orElse(null);
-    } else if (condition instanceof Condition.Or or) {
-      Set<Term> all = new LinkedHashSet<>();
-      for (Condition part : or.parts()) {
-        List<Term> terms = requiredBy(part, cost);
-        if (terms == null) {
-          return null;
+    return switch (condition) {
+      case Condition.In in ->
+          in.literals().stream().map(literal -> new Term(in.field(), literal, false)).toList();
+      case Condition.StartsWith start -> List.of(new Term(start.field(), start.prefix(), true));
+      case Condition.And and ->
+          and.parts().stream()
+              .map(part -> requiredBy(part, cost))
+              .filter(Objects::nonNull)
+              .min(Comparator.comparingLong(terms -> terms.stream().mapToLong(cost).sum()))
+              .orElse(null);
+      case Condition.Or or -> {
+        Set<Term> all = new LinkedHashSet<>();
+        for (Condition part : or.parts()) {
+          List<Term> terms = requiredBy(part, cost);
+          if (terms == null) {
+            yield null;
+          }
+          all.addAll(terms);
         }
-        all.addAll(terms);
+        yield List.copyOf(all);
       }
-      return List.copyOf(all);
-    }
-    return null;
+      default -> null;
+    };
   }
 
   /** Whether it is the equality of this field with a text. */

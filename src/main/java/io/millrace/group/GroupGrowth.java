@@ -41,22 +41,26 @@ final class GroupGrowth {
 
   /** The answer to a request of a member for which there is no memory; null if there is. */
   @Nullable GroupReply refuse(GroupRequest<?> request) {
-    if (request instanceof Join join) {
-      GroupError error = check(join.groupId(), bytesOf(join));
-      return error.isError() ? Joined.refused(error, join.member().memberId()) : null;
-    } else if (request instanceof Sync sync) {
-      GroupError error = check(sync.groupId(), bytesOf(sync));
-      return error.isError() ? Synced.refused(error) : null;
-    } else if (request instanceof BoundHeartbeat of) {
-      boolean joins = of.heartbeat().memberEpoch() == MemberProgress.JOINING;
-      return refuse(of.heartbeat(), joins ? GroupSizes.ofNames(of.reader().groups()) : 0);
-    } else if (request instanceof ConsumerHeartbeat heartbeat) {
-      return refuse(heartbeat, 0);
-    } else if (request instanceof StreamsHeartbeat heartbeat) {
-      GroupError error = check(heartbeat.groupId(), bytesOf(heartbeat));
-      return error.isError() ? StreamsHeartbeatDone.refused(error) : null;
-    }
-    return null;
+    return switch (request) {
+      case Join join -> {
+        GroupError error = check(join.groupId(), bytesOf(join));
+        yield error.isError() ? Joined.refused(error, join.member().memberId()) : null;
+      }
+      case Sync sync -> {
+        GroupError error = check(sync.groupId(), bytesOf(sync));
+        yield error.isError() ? Synced.refused(error) : null;
+      }
+      case BoundHeartbeat of -> {
+        boolean joins = of.heartbeat().memberEpoch() == MemberProgress.JOINING;
+        yield refuse(of.heartbeat(), joins ? GroupSizes.ofNames(of.reader().groups()) : 0);
+      }
+      case ConsumerHeartbeat heartbeat -> refuse(heartbeat, 0);
+      case StreamsHeartbeat heartbeat -> {
+        GroupError error = check(heartbeat.groupId(), bytesOf(heartbeat));
+        yield error.isError() ? StreamsHeartbeatDone.refused(error) : null;
+      }
+      default -> null;
+    };
   }
 
   private @Nullable GroupReply refuse(ConsumerHeartbeat heartbeat, long readerBytes) {

@@ -25,6 +25,7 @@ final class Groups {
   }
 
   /** Adds a group, or replaces the one with the same id, whose timers stop. */
+  @SuppressWarnings("ReferenceEquality") // The same group, not an equal one.
   void put(Group group) {
     onChanged(group.groupId());
     Group before = byId.put(group.groupId(), group);

@@ -44,45 +44,46 @@ final class ShareRequests {
   /** Handles a request if it is about a share group; returns whether it is. */
   boolean handle(GroupBatch batch, long requestId, GroupRequest<?> request) {
     String groupId = request.groupId();
-    if (request instanceof ShareHeartbeat heartbeat) {
-      batch.reply(requestId, heartbeat(batch, heartbeat));
-    } else if (request instanceof GroupRequest.OpenShareGroup) {
-      GroupError error = open(batch, groupId);
-      if (!error.isError()) {
-        ages.onMember(batch, groupId);
+    switch (request) {
+      case ShareHeartbeat heartbeat -> batch.reply(requestId, heartbeat(batch, heartbeat));
+      case GroupRequest.OpenShareGroup _ -> {
+        GroupError error = open(batch, groupId);
+        if (!error.isError()) {
+          ages.onMember(batch, groupId);
+        }
+        batch.reply(requestId, new GroupReply.Done(error));
       }
-      batch.reply(requestId, new GroupReply.Done(error));
-    } else if (request instanceof GroupRequest.DescribeShareOffsets) {
-      ask(
-          batch,
-          existing(groupId),
-          new AskShareState(requestId, new ShareStateRequest.Describe(groupId), false));
-    } else if (request instanceof GroupRequest.ResetShareOffsets reset) {
-      change(
-          batch,
-          open(batch, groupId),
-          new AskShareState(
-              requestId, new ShareStateRequest.Reset(groupId, reset.startOffsets()), false));
-    } else if (request instanceof GroupRequest.DeleteShareOffsets delete
-        && delete.topics().isEmpty()) {
-      GroupError error = existing(groupId);
-      batch.reply(
-          requestId,
-          new GroupReply.ShareOffsets(error.isError() ? error : checkEmpty(groupId), List.of()));
-    } else if (request instanceof GroupRequest.DeleteShareOffsets delete) {
-      change(
-          batch,
-          existing(groupId),
-          new AskShareState(
-              requestId, new ShareStateRequest.Delete(groupId, delete.topics()), false));
-    } else if (request instanceof GroupRequest.DeleteGroup
-        && groups.find(groupId) instanceof ShareGroup) {
-      change(
-          batch,
-          GroupError.NONE,
-          new AskShareState(requestId, new ShareStateRequest.Delete(groupId, Set.of()), true));
-    } else {
-      return false;
+      case GroupRequest.DescribeShareOffsets _ ->
+          ask(
+              batch,
+              existing(groupId),
+              new AskShareState(requestId, new ShareStateRequest.Describe(groupId), false));
+      case GroupRequest.ResetShareOffsets reset ->
+          change(
+              batch,
+              open(batch, groupId),
+              new AskShareState(
+                  requestId, new ShareStateRequest.Reset(groupId, reset.startOffsets()), false));
+      case GroupRequest.DeleteShareOffsets delete when delete.topics().isEmpty() -> {
+        GroupError error = existing(groupId);
+        batch.reply(
+            requestId,
+            new GroupReply.ShareOffsets(error.isError() ? error : checkEmpty(groupId), List.of()));
+      }
+      case GroupRequest.DeleteShareOffsets delete ->
+          change(
+              batch,
+              existing(groupId),
+              new AskShareState(
+                  requestId, new ShareStateRequest.Delete(groupId, delete.topics()), false));
+      case GroupRequest.DeleteGroup _ when groups.find(groupId) instanceof ShareGroup ->
+          change(
+              batch,
+              GroupError.NONE,
+              new AskShareState(requestId, new ShareStateRequest.Delete(groupId, Set.of()), true));
+      default -> {
+        return false;
+      }
     }
     return true;
   }

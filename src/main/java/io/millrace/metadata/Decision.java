@@ -35,15 +35,15 @@ public sealed interface Decision<T> {
 
   /** This decision, and another that is made once this one is committed. */
   default <R> Decision<R> andThen(Function<T, Decision<R>> next) {
-    if (this instanceof Propose<T> last) {
-      return new Part<>(last.proposal(), () -> next.apply(last.result()));
-    } else if (this instanceof Part<T> part) {
-      Supplier<Decision<T>> rest = part.rest();
-      return new Part<>(part.proposal(), () -> rest.get().andThen(next));
-    } else if (this instanceof Refused<T> refused) {
-      return new Refused<>(refused.code(), refused.sentence());
-    }
-    return next.apply(((Unchanged<T>) this).result());
+    return switch (this) {
+      case Propose<T> last -> new Part<>(last.proposal(), () -> next.apply(last.result()));
+      case Part<T> part -> {
+        Supplier<Decision<T>> rest = part.rest();
+        yield new Part<>(part.proposal(), () -> rest.get().andThen(next));
+      }
+      case Refused<T> refused -> new Refused<>(refused.code(), refused.sentence());
+      default -> next.apply(((Unchanged<T>) this).result());
+    };
   }
 
   /** The same decision with another result. */

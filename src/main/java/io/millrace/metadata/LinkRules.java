@@ -44,15 +44,15 @@ final class LinkRules {
   RuleResult<Integer> change(MetadataState state, String name, LinkChange change) {
     RecordDraft draft = new RecordDraft(state);
     try {
-      if (change instanceof LinkChange.StoreLink store) {
-        store(draft, name, store);
-      } else if (change instanceof LinkChange.DeleteLink) {
-        delete(draft, state.cluster().requireLink(name));
-      } else if (change instanceof LinkChange.SwitchLink wanted) {
-        switchTo(draft, state.cluster().requireLink(name), wanted, PromotionTerms.NONE);
-      } else {
-        requireInTime(state.cluster().requireLink(name), change);
-        new MirrorRules(draft, topics, state.cluster().requireLink(name)).change(change);
+      switch (change) {
+        case LinkChange.StoreLink store -> store(draft, name, store);
+        case LinkChange.DeleteLink _ -> delete(draft, state.cluster().requireLink(name));
+        case LinkChange.SwitchLink wanted ->
+            switchTo(draft, state.cluster().requireLink(name), wanted, PromotionTerms.NONE);
+        default -> {
+          requireInTime(state.cluster().requireLink(name), change);
+          new MirrorRules(draft, topics, state.cluster().requireLink(name)).change(change);
+        }
       }
     } catch (StreamException e) {
       return new RuleResult.Deny<>(e.code(), String.valueOf(e.getMessage()));

@@ -44,6 +44,7 @@ record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
   /** Salts up to this size are part of a user, so that a new password is no growth. */
   private static final int USUAL_SALT_BYTES = 64;
 
+  @SuppressWarnings("ReferenceEquality") // An unchanged part is the same object.
   MetadataSize of(ClusterImage next) {
     ImageChanges changes = next.changesSince(image);
     long topics =

@@ -130,16 +130,12 @@ final class TierRules {
     }
     RecordDraft draft = new RecordDraft(state);
     try {
-      if (change instanceof TierChange.SetOwner set) {
-        setOwner(draft, set.number());
-      } else if (change instanceof TierChange.Suspend) {
-        suspend(draft);
-      } else if (change instanceof TierChange.BeginBackup begin) {
-        beginBackup(draft, begin.index());
-      } else if (change instanceof TierChange.ForgetFolders forget) {
-        forget(draft, forget.folders());
-      } else {
-        new RestoreRules(draft, topics).change(change);
+      switch (change) {
+        case TierChange.SetOwner set -> setOwner(draft, set.number());
+        case TierChange.Suspend _ -> suspend(draft);
+        case TierChange.BeginBackup begin -> beginBackup(draft, begin.index());
+        case TierChange.ForgetFolders forget -> forget(draft, forget.folders());
+        default -> new RestoreRules(draft, topics).change(change);
       }
     } catch (StreamException e) {
       return new RuleResult.Deny<>(e.code(), String.valueOf(e.getMessage()));

@@ -77,18 +77,14 @@ public final class VersionFloor {
 
   /** Every running broker sends registrations or heartbeats, so other commands need not count. */
   private Optional<NodeId> olderSender(ControllerCommand<?> command) {
-    if (command instanceof ControllerCommand.RegisterBroker register) {
-      return ifOlder(register.registration());
-    } else if (command instanceof ControllerCommand.RegisterSyncedBroker register) {
-      return ifOlder(register.registration());
-    } else if (command instanceof ControllerCommand.BrokerHeartbeat heartbeat) {
-      return ifOlder(heartbeat.request());
-    } else if (command instanceof ControllerCommand.BrokerStatus status) {
-      return ifOlder(status.request());
-    } else if (command instanceof ControllerCommand.BrokerPositions positions) {
-      return ifOlder(positions.request());
-    }
-    return Optional.empty();
+    return switch (command) {
+      case ControllerCommand.RegisterBroker register -> ifOlder(register.registration());
+      case ControllerCommand.RegisterSyncedBroker register -> ifOlder(register.registration());
+      case ControllerCommand.BrokerHeartbeat heartbeat -> ifOlder(heartbeat.request());
+      case ControllerCommand.BrokerStatus status -> ifOlder(status.request());
+      case ControllerCommand.BrokerPositions positions -> ifOlder(positions.request());
+      default -> Optional.empty();
+    };
   }
 
   private static Optional<NodeId> ifOlder(BrokerRegistration registration) {

@@ -34,6 +34,6 @@ public final class CloseDeadline {
       channel.config().setOption(ChannelOption.SO_LINGER, 0);
     }
     // From the first context, the close passes neither Vert.x's handler nor that of TLS.
-    var unused = channel.pipeline().firstContext().close();
+    var _ = channel.pipeline().firstContext().close();
   }
 }

@@ -228,7 +228,7 @@ final class RemoteBootstrap {
         () -> {
           isBusy = false;
           host.onChanged();
-          var unused = proceed();
+          var _ = proceed();
         });
   }
 
@@ -241,7 +241,7 @@ final class RemoteBootstrap {
             result -> {
               isBusy = false;
               whenDone.accept(result);
-              var unused = proceed();
+              var _ = proceed();
             },
             failure -> {
               isBusy = false;

@@ -5,6 +5,7 @@ import io.millrace.model.StreamException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -314,7 +315,7 @@ public final class RecordReader implements AutoCloseable {
       headers.add(new RecordHeader(new String(key, StandardCharsets.UTF_8), value));
     }
     at = resumeAt;
-    return headers;
+    return Collections.unmodifiableList(headers);
   }
 
   /** A view of the record as it is stored, without its length. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -55,7 +56,7 @@ public final class JsonSpellings {
           all.add(bytes(whole.spell(order)));
         }
       }
-      return all;
+      return Collections.unmodifiableList(all);
     } catch (IOException notJson) {
       return List.of();
     }

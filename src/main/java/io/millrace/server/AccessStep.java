@@ -200,7 +200,7 @@ final class AccessStep implements StartStep {
   }
 
   private void awaitStored(AccessChange change) throws Exception {
-    int unused =
+    int _ =
         loops
             .startWait()
             .await(
@@ -239,7 +239,7 @@ final class AccessStep implements StartStep {
     FirstAdministrator administrator = new FirstAdministrator(data.directory().path(), settings);
     AccessChange change = new AccessChange.StoreUser(administrator.create(), !reset);
     try {
-      int unused =
+      int _ =
           loops
               .startWait()
               .await(

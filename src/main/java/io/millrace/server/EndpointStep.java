@@ -157,7 +157,7 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
           PREPARE_MS);
       socket.setSoTimeout(PREPARE_MS);
       socket.shutdownOutput();
-      var unused = socket.getInputStream().read();
+      var _ = socket.getInputStream().read();
     } catch (IOException e) {
       LOG.debug("the first client of {} sets its TLS up", name(), e);
     }

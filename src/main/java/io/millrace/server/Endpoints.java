@@ -183,7 +183,7 @@ final class Endpoints {
             nodeSessions::waitingSubscriptions);
     recordSchemas.measure(loops.metrics());
     Lease lease = metadata.replication().lease();
-    var unused =
+    var _ =
         loops
             .metrics()
             .gauge(

@@ -132,7 +132,7 @@ final class HttpLoops {
           lag.recordNanos(Math.max(0, TimeSource.SYSTEM.monotonicNanos() - dueNanos));
           probe(loop, lag);
         };
-    var unused = loop.schedule(record, delayNanos, TimeUnit.NANOSECONDS);
+    var _ = loop.schedule(record, delayNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Ends the threads, after their verticles are undeployed. */

@@ -57,7 +57,7 @@ final class JournalStep implements StartStep {
 
   private void scheduleWrite() {
     if (isScheduled.compareAndSet(false, true)) {
-      var unused = writer.schedule(this::write, WRITE_INTERVAL_MS, TimeUnit.MILLISECONDS);
+      var _ = writer.schedule(this::write, WRITE_INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -61,7 +61,7 @@ public final class StartChecks implements SettingsReader {
       SettingsCheck.read(() -> ClusterTls.of(settings), problems);
     }
     if (has.test(SECURITY_ADMIN_PASSWORD_FILE)) {
-      ListedUsers unused = ListedUsers.of(Map.of(), settings, problems);
+      var _ = ListedUsers.of(Map.of(), settings, problems);
     }
     return problems;
   }

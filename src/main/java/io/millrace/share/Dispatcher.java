@@ -67,6 +67,7 @@ final class Dispatcher {
   }
 
   /** Takes a fetch out of the line; it still gets the records that are locked for it. */
+  @SuppressWarnings("ReferenceEquality") // The same fetch.
   void remove(PendingFetch fetch) {
     fetches.remove(fetch);
     watchers.remove(fetch);

@@ -6,6 +6,7 @@ import io.millrace.model.share.Run;
 import io.millrace.model.share.SharePage;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -157,7 +158,7 @@ final class Runs {
         }
       }
     }
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   /**

@@ -152,7 +152,7 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
       if (next.missing() == null) {
         return next.blocks().isEmpty() ? null : next.blocks().get(0);
       }
-      var unused = load(next.missing());
+      var _ = load(next.missing());
     }
   }
 

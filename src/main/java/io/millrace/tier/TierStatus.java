@@ -70,8 +70,7 @@ public final class TierStatus {
 
   private void gauge(
       Metrics metrics, String name, String description, ToDoubleFunction<Stream<Upload>> value) {
-    var unused =
-        metrics.gauge(name, description, () -> value.applyAsDouble(uploads.values().stream()));
+    var _ = metrics.gauge(name, description, () -> value.applyAsDouble(uploads.values().stream()));
   }
 
   public void report(PartitionId partition, Upload upload) {

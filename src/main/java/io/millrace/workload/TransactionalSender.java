@@ -120,7 +120,7 @@ final class TransactionalSender implements Sender {
       for (int i = 0; i < metadata.length; i++) {
         int at = i;
         // A send that fails makes the commit fail.
-        var unused =
+        var _ =
             ready.send(
                 new ProducerRecord<>(plan.topic().value(), i, name, values.of(written.get(i))),
                 (where, failure) -> metadata[at] = where);

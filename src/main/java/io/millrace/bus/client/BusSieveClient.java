@@ -39,7 +39,7 @@ final class BusSieveClient implements SieveClient {
   public void change(NodeId leader, SieveChange change) {
     ShardPort port = ports.port(portOf(leader));
     // The reply to the next fetch shows whether it was lost.
-    var unused =
+    var _ =
         port.sender().send(new ShardRequest.ChangeSieve(0, port.replyTo(loop), change, 0, never()));
   }
 
@@ -111,8 +111,7 @@ final class BusSieveClient implements SieveClient {
 
     void stopWaiting() {
       if (!isAnswered()) {
-        var unused =
-            port.sender().send(new ShardRequest.Forget(correlationId(), replyTo(), 0, never()));
+        var _ = port.sender().send(new ShardRequest.Forget(correlationId(), replyTo(), 0, never()));
         abandon();
       }
     }

@@ -35,7 +35,7 @@ public final class ProgressFinder {
 
   static final Comparator<TopicPartition> BY_NAME =
       Comparator.comparing((TopicPartition each) -> each.topic().value())
-          .thenComparing(TopicPartition::partition);
+          .thenComparingInt(TopicPartition::partition);
 
   private final PartitionClient partitions;
   private final MetadataClient metadata;

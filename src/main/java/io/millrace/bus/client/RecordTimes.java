@@ -191,7 +191,7 @@ public final class RecordTimes {
                         each.partition(), each.offset(), -1, maxBytes, each.isolation()))
             .toList();
     Promise<List<Found>> done = Promise.promise();
-    var unused =
+    var _ =
         partitions.fetch(
             new FetchRequest(entries, 0, Integer.MAX_VALUE, image.version(), deadlineNanos),
             reply -> {

@@ -4,6 +4,7 @@ import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -76,7 +77,7 @@ final class ShardSplit<E> {
     for (int each : Arrays.stream(owner).distinct().toArray()) {
       splits.add(splitOf(each, all, owner));
     }
-    return splits;
+    return Collections.unmodifiableList(splits);
   }
 
   /** These splits, and an empty one for each of these other ports. */

@@ -104,33 +104,37 @@ final class CoordinatorWire {
   static Question question(CoordinatorRequest request) {
     long id = request.correlationId();
     Address<ReplyBatch> replyTo = request.replyTo();
-    if (request instanceof CoordinatorRequest.Ask ask) {
-      Row row = row(ask.kind());
-      int what = ask.request() instanceof GroupRequest.AwaitNews ? AWAIT : row.number();
-      OpaqueBytes body = bytes(row.requests(), ask.request());
-      return new Question(id, replyTo, what, ask.partition(), ask.deadlineNanos(), body);
-    } else if (request instanceof CoordinatorRequest.AwaitLoaded await) {
-      return new Question(id, replyTo, AWAIT, await.partition(), 0, OpaqueBytes.EMPTY);
-    } else if (request instanceof CoordinatorRequest.ListGroups list) {
-      OpaqueBytes body = bytes(FILTERS, new GroupFilter(list.states(), list.types()));
-      return new Question(id, replyTo, LIST, NONE, 0, body);
-    }
-    return new Question(id, replyTo, FORGET, NONE, 0, OpaqueBytes.EMPTY);
+    return switch (request) {
+      case CoordinatorRequest.Ask ask -> {
+        Row row = row(ask.kind());
+        int what = ask.request() instanceof GroupRequest.AwaitNews ? AWAIT : row.number();
+        OpaqueBytes body = bytes(row.requests(), ask.request());
+        yield new Question(id, replyTo, what, ask.partition(), ask.deadlineNanos(), body);
+      }
+      case CoordinatorRequest.AwaitLoaded await ->
+          new Question(id, replyTo, AWAIT, await.partition(), 0, OpaqueBytes.EMPTY);
+      case CoordinatorRequest.ListGroups list -> {
+        OpaqueBytes body = bytes(FILTERS, new GroupFilter(list.states(), list.types()));
+        yield new Question(id, replyTo, LIST, NONE, 0, body);
+      }
+      default -> new Question(id, replyTo, FORGET, NONE, 0, OpaqueBytes.EMPTY);
+    };
   }
 
   static Answer answer(CoordinatorReply reply) {
     long id = reply.correlationId();
-    if (reply instanceof CoordinatorReply.Answered answered) {
-      Row row = row(answered.kind());
-      OpaqueBytes body = bytes(row.responses(), answered.response());
-      return new Answer(id, row.number(), ErrorCode.NONE, "", body);
-    } else if (reply instanceof CoordinatorReply.Listed listed) {
-      return new Answer(
-          id, LISTED, ErrorCode.NONE, "", bytes(GROUPS, new GroupList(listed.groups())));
-    } else if (reply instanceof CoordinatorReply.Failed failed) {
-      return new Answer(id, FAILED, failed.error(), failed.reason(), OpaqueBytes.EMPTY);
-    }
-    return new Answer(id, LOADED, ErrorCode.NONE, "", OpaqueBytes.EMPTY);
+    return switch (reply) {
+      case CoordinatorReply.Answered answered -> {
+        Row row = row(answered.kind());
+        OpaqueBytes body = bytes(row.responses(), answered.response());
+        yield new Answer(id, row.number(), ErrorCode.NONE, "", body);
+      }
+      case CoordinatorReply.Listed listed ->
+          new Answer(id, LISTED, ErrorCode.NONE, "", bytes(GROUPS, new GroupList(listed.groups())));
+      case CoordinatorReply.Failed failed ->
+          new Answer(id, FAILED, failed.error(), failed.reason(), OpaqueBytes.EMPTY);
+      default -> new Answer(id, LOADED, ErrorCode.NONE, "", OpaqueBytes.EMPTY);
+    };
   }
 
   private static Row row(CoordinatorKind kind) {

@@ -123,42 +123,37 @@ final class FrameCodec {
    * not know.
    */
   private static @Nullable WireKind kindOf(Object sent) {
-    if (sent instanceof ShardRequest.Append append && append.hasPartitionCounts()) {
-      return WireKind.PLACED_APPEND;
-    } else if (sent instanceof ShardRequest.Append append && append.hasClientConditions()) {
-      return WireKind.CONDITIONAL_APPEND;
-    } else if (sent instanceof ShardRequest.Append append && append.hasTransactions()) {
-      return WireKind.APPEND_TO_TRANSACTIONS;
-    } else if (sent instanceof ShardRequest.Read read
-        && read.entries().stream().anyMatch(entry -> entry.hint().isPresent())) {
-      return WireKind.KEYED_READ;
-    } else if (sent instanceof ShardReply.ReadDone done
-        && done.results().stream().anyMatch(result -> result.indexed().isPresent())) {
-      return WireKind.KEYED_READ_DONE;
-    } else if (sent instanceof ShardRequest.Read read && read.isOfCommitted()) {
-      return WireKind.READ_COMMITTED;
-    } else if (sent instanceof ShardReply.ReadDone done && done.hasTransactions()) {
-      return WireKind.COMMITTED_READ_DONE;
-    } else if (sent instanceof ShardRequest.FindOffsets find && find.isOfCommitted()) {
-      return WireKind.FIND_COMMITTED_OFFSETS;
-    } else if (sent instanceof ShardReply.LogsDescribed described && described.hasTransactions()) {
-      return WireKind.TRANSACTIONAL_LOGS_DESCRIBED;
-    } else if (sent instanceof ShardRequest.InspectShares inspect
-        && inspect.entries().stream().anyMatch(ShareInspection::isOfDeadLetters)) {
-      return WireKind.DEAD_LETTERS;
-    } else if (sent instanceof ShardRequest.Share share && share.request().hasHandOrReason()) {
-      return WireKind.SHARE_ATTEMPT;
-    } else if (sent instanceof ShardReply.Shared shared
-        && shared.results().stream().anyMatch(result -> result.fetched().isLastAttempt())) {
-      return WireKind.ATTEMPT_SHARED;
-    } else if (sent instanceof ReplicaFetchRequest fetch && fetch.isIdle()) {
-      return WireKind.IDLE_REPLICA_FETCH;
-    } else if (sent instanceof ReplicaFetchReply part && part.isOfIdleFetch()) {
-      return WireKind.IDLE_REPLICA_FETCHED;
-    } else if (sent instanceof ReplicaFetchRequest fetch && fetch.hasReaders()) {
-      return WireKind.SERVING_REPLICA_FETCH;
-    }
-    return KINDS.get(sent.getClass());
+    return switch (sent) {
+      case ShardRequest.Append append when append.hasPartitionCounts() -> WireKind.PLACED_APPEND;
+      case ShardRequest.Append append when append.hasClientConditions() ->
+          WireKind.CONDITIONAL_APPEND;
+      case ShardRequest.Append append when append.hasTransactions() ->
+          WireKind.APPEND_TO_TRANSACTIONS;
+      case ShardRequest.Read read
+          when read.entries().stream().anyMatch(entry -> entry.hint().isPresent()) ->
+          WireKind.KEYED_READ;
+      case ShardReply.ReadDone done
+          when done.results().stream().anyMatch(result -> result.indexed().isPresent()) ->
+          WireKind.KEYED_READ_DONE;
+      case ShardRequest.Read read when read.isOfCommitted() -> WireKind.READ_COMMITTED;
+      case ShardReply.ReadDone done when done.hasTransactions() -> WireKind.COMMITTED_READ_DONE;
+      case ShardRequest.FindOffsets find when find.isOfCommitted() ->
+          WireKind.FIND_COMMITTED_OFFSETS;
+      case ShardReply.LogsDescribed described when described.hasTransactions() ->
+          WireKind.TRANSACTIONAL_LOGS_DESCRIBED;
+      case ShardRequest.InspectShares inspect
+          when inspect.entries().stream().anyMatch(ShareInspection::isOfDeadLetters) ->
+          WireKind.DEAD_LETTERS;
+      case ShardRequest.Share share when share.request().hasHandOrReason() ->
+          WireKind.SHARE_ATTEMPT;
+      case ShardReply.Shared shared
+          when shared.results().stream().anyMatch(result -> result.fetched().isLastAttempt()) ->
+          WireKind.ATTEMPT_SHARED;
+      case ReplicaFetchRequest fetch when fetch.isIdle() -> WireKind.IDLE_REPLICA_FETCH;
+      case ReplicaFetchReply part when part.isOfIdleFetch() -> WireKind.IDLE_REPLICA_FETCHED;
+      case ReplicaFetchRequest fetch when fetch.hasReaders() -> WireKind.SERVING_REPLICA_FETCH;
+      default -> KINDS.get(sent.getClass());
+    };
   }
 
   /**

@@ -44,7 +44,7 @@ public final class AclCommand extends CommandGroup {
   private static final String ANY_ADDRESS = "0.0.0.0";
 
   /** What an ACL says, in the order of a sentence: user, operation, resource. */
-  private static final class AclArguments {
+  static final class AclArguments {
     @Parameters(
         index = "0",
         paramLabel = "USER",

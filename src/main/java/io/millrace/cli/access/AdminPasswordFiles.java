@@ -10,6 +10,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingsReport;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,7 +47,7 @@ final class AdminPasswordFiles {
               }
             });
     report.missing().forEach(node -> warnings.add(unknown("node " + node, "no answer")));
-    return warnings;
+    return Collections.unmodifiableList(warnings);
   }
 
   private static String unknown(String nodes, String cause) {

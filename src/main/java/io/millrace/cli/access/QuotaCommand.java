@@ -40,7 +40,7 @@ public final class QuotaCommand extends CommandGroup {
   private static final String EACH = "*";
 
   /** The clients that a quota is for. */
-  private static final class EntityOptions {
+  static final class EntityOptions {
     @Option(
         names = "--user",
         paramLabel = "USER",

@@ -160,7 +160,7 @@ final class BenchProduceCommand extends Subcommand implements Callable<Integer> 
       ProducerRecord record =
           new ProducerRecord(topic, null, values.get((int) (i % DISTINCT_VALUES)).duplicate());
       // Its outcome, also a failure, is seen by acknowledge.
-      var unused = producer.send(record).whenComplete((metadata, cause) -> acknowledge(cause, due));
+      var _ = producer.send(record).whenComplete((metadata, cause) -> acknowledge(cause, due));
     }
   }
 

@@ -85,10 +85,11 @@ final class FanoutNats implements FanoutSink {
     Thread reader = new Thread(this::readAnswers, "fanout-nats");
     reader.setDaemon(true);
     reader.start();
-    String stream =
-        "{\"name\":\"%s\",\"subjects\":[\"%s\"],\"storage\":\"file\",\"retention\":\"limits\"}";
     if (mode != Mode.UNSTORED) {
-      publish("$JS.API.STREAM.CREATE." + STREAM, ascii(stream.formatted(STREAM, storedSubjects)));
+      String stream =
+          "{\"name\":\"%s\",\"subjects\":[\"%s\"],\"storage\":\"file\",\"retention\":\"limits\"}"
+              .formatted(STREAM, storedSubjects);
+      publish("$JS.API.STREAM.CREATE." + STREAM, ascii(stream));
     }
     flush();
   }

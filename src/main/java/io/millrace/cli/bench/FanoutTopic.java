@@ -42,7 +42,7 @@ final class FanoutTopic implements FanoutSink {
             ByteBuffer.wrap(value),
             List.of());
     // A failure is kept and thrown by the next look.
-    var unused =
+    var _ =
         producer
             .send(record)
             .whenComplete(

@@ -197,7 +197,7 @@ public final class ClientOptions {
     boolean hasProfile =
         profile(option != null || environment().containsKey(RegistryOptions.VARIABLE)).isPresent();
     // A misspelt name is refused.
-    SettingValues unused = SettingValues.of(ClientSettings.all(), properties);
+    var _ = SettingValues.of(ClientSettings.all(), properties);
     if (option == null
         && (bootstrapServer != null || (hasProfile && namedRegistry(null) == null))) {
       try (AdminSession session = new AdminSession(this)) {

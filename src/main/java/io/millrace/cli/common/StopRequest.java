@@ -33,7 +33,7 @@ public final class StopRequest implements AutoCloseable {
    */
   public static StopRequest within(Duration limit) {
     StopRequest request = new StopRequest();
-    var unused =
+    var _ =
         request.wanted.thenCompose(
             now -> request.over.completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS));
     return request;

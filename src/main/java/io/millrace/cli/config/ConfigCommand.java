@@ -39,7 +39,7 @@ public final class ConfigCommand extends CommandGroup {
   private static final Pattern DELETING = Pattern.compile("retention|cleanup|compaction|remote");
 
   /** The node that a command is about. */
-  private static final class NodeOption {
+  static final class NodeOption {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 

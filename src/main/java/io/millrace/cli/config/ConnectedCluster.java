@@ -128,7 +128,7 @@ public final class ConnectedCluster implements Cluster, AutoCloseable {
   private RegistryOptions find() throws InterruptedException {
     try {
       RegistryOptions found = search.find();
-      String unused = found.send("GET", "/", null);
+      var _ = found.send("GET", "/", null);
       return found;
     } catch (StreamException e) {
       throw e.code() == ErrorCode.NOT_FOUND

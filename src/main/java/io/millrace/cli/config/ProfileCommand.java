@@ -57,7 +57,7 @@ public final class ProfileCommand extends CommandGroup {
     if (!settings.containsKey(Profiles.ADDRESS)) {
       throw usageError("a profile needs an address: give --bootstrap-server");
     }
-    SettingValues unused = SettingValues.of(ClientSettings.all(), settings);
+    var _ = SettingValues.of(ClientSettings.all(), settings);
     if (settings.containsKey(ClientSettings.SASL_JAAS_CONFIG.name())) {
       settings.putIfAbsent(
           ClientSettings.SASL_MECHANISM.name(), ClientSettings.SASL_MECHANISM.defaultValue());

@@ -32,7 +32,7 @@ public record GroupReport(GroupDetails details, List<GroupOffset> offsets) {
   private static final String UNKNOWN = "-";
   private static final Comparator<GroupOffset> BY_PLACE =
       Comparator.comparing((GroupOffset each) -> each.partition().topic().value())
-          .thenComparing(each -> each.partition().partition());
+          .thenComparingInt(each -> each.partition().partition());
 
   static GroupReport of(GroupDetails details, Collection<GroupOffset> offsets) {
     return new GroupReport(details, offsets.stream().sorted(BY_PLACE).toList());

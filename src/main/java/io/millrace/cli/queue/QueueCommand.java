@@ -62,7 +62,7 @@ public final class QueueCommand extends CommandGroup {
   private static final int SHOWN_CHARS = 60;
 
   /** Options that select records of a queue. */
-  private static final class RangeOptions {
+  static final class RangeOptions {
     @Option(
         names = "--topic",
         paramLabel = "TOPIC",

@@ -159,22 +159,23 @@ final class Requeue {
         return null;
       }
       RequeueSource.Found found = source.find(letter, origin);
-      if (found instanceof RequeueSource.Whole whole) {
-        if (claims.verdictOn(origin) == RequeueClaims.Verdict.FORGOTTEN && !options.force()) {
-          // Also with --skip-missing, which would drop every letter after a restore.
-          flush();
-          throw new StreamException(
-              ErrorCode.NOT_FOUND,
-              "%s may have been redelivered: the queue does not remember it, as after a restore, a failover, a reset or a deletion; --force writes such letters, whose jobs may then run twice, and 'millrace group reset %s --topic %s' can move past them. --force also writes letters that may be erased or of aborted transactions"
-                  .formatted(letter, member.group(), letter.copy().topic()));
+      switch (found) {
+        case RequeueSource.Whole whole -> {
+          if (claims.verdictOn(origin) == RequeueClaims.Verdict.FORGOTTEN && !options.force()) {
+            // Also with --skip-missing, which would drop every letter after a restore.
+            flush();
+            throw new StreamException(
+                ErrorCode.NOT_FOUND,
+                "%s may have been redelivered: the queue does not remember it, as after a restore, a failover, a reset or a deletion; --force writes such letters, whose jobs may then run twice, and 'millrace group reset %s --topic %s' can move past them. --force also writes letters that may be erased or of aborted transactions"
+                    .formatted(letter, member.group(), letter.copy().topic()));
+          }
+          return written(letter, origin, whole.record());
         }
-        return written(letter, origin, whole.record());
-      } else if (found instanceof RequeueSource.Missing missing) {
-        refuse(letter, ErrorCode.NOT_FOUND, missing.problem());
-      } else if (found instanceof RequeueSource.Erased) {
-        leaveOut(letter, "is of an erased record; erase it in that topic too");
-      } else {
-        leaveOut(letter, "is of an aborted transaction");
+        case RequeueSource.Missing missing ->
+            refuse(letter, ErrorCode.NOT_FOUND, missing.problem());
+        case RequeueSource.Erased _ ->
+            leaveOut(letter, "is of an erased record; erase it in that topic too");
+        default -> leaveOut(letter, "is of an aborted transaction");
       }
       return null;
     }

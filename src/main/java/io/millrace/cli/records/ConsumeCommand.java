@@ -273,7 +273,7 @@ public final class ConsumeCommand extends Subcommand implements Callable<Integer
     Map<String, String> settings = client.settings(chosen);
     QueueWorkerSettings.of(settings);
     try (AdminSession session = AdminSession.of(settings)) {
-      var unused = beginOutput(settings, session.admin());
+      var _ = beginOutput(settings, session.admin());
     }
     Vertx vertx = CommandVertx.open();
     OutputStream out = new BufferedOutputStream(output, OUTPUT_BUFFER_BYTES);

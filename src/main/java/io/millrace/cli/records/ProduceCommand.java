@@ -286,7 +286,7 @@ public final class ProduceCommand extends Subcommand implements Callable<Integer
           condition.add(toSend(record, each));
         } else {
           // Its outcome, also a failure, is seen by the results.
-          var unused =
+          var _ =
               producer
                   .send(toSend(record, each))
                   .whenComplete((metadata, cause) -> settle(place, cause));

@@ -38,7 +38,7 @@ public final class SchemaCommand extends CommandGroup {
   private static final String SUBJECT = "The subject, such as orders-value.";
 
   /** The option that names the registry. */
-  private static final class Address {
+  static final class Address {
     @Option(
         names = "--registry",
         paramLabel = "URL",
@@ -48,7 +48,7 @@ public final class SchemaCommand extends CommandGroup {
   }
 
   /** A schema in a file. */
-  private static final class SchemaFile {
+  static final class SchemaFile {
     @Parameters(index = "0", paramLabel = "SUBJECT", description = SUBJECT)
     private String subject;
 
@@ -308,7 +308,7 @@ public final class SchemaCommand extends CommandGroup {
     RegistryOptions registry = client.registry(address.url);
     String path = "/config" + (subject == null ? "" : "/" + RegistryOptions.segment(subject));
     if (level != null) {
-      String unused = registry.send("PUT", path, new JsonObject().put("compatibility", level));
+      var _ = registry.send("PUT", path, new JsonObject().put("compatibility", level));
     }
     String config = registry.send("GET", path + "?defaultToGlobal=true", null);
     print(new JsonObject(config).getString("compatibilityLevel"));

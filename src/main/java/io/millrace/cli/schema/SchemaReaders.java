@@ -11,6 +11,7 @@ import io.millrace.schema.format.SchemaWarnings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class SchemaReaders {
                 .formatted(version, String.join("; ", problems)));
       }
     }
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 
   /**

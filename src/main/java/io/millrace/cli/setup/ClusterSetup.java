@@ -239,7 +239,7 @@ public final class ClusterSetup {
     Path folder = SetupFiles.privateFolder(folder(node));
     for (Authority authority : List.of(listeners, nodes)) {
       if (Files.notExists(folder.resolve(authority.kind().certificateFile))) {
-        Instant unused = authority.issue(node, folder);
+        var _ = authority.issue(node, folder);
       }
     }
     if (Files.notExists(folder.resolve(NodeSettings.NODES_AUTHORITY))) {

@@ -306,7 +306,7 @@ record SetupPlan(List<PlannedNode> nodes, Map<String, String> settings, List<Int
     Map<String, String> values = new HashMap<>();
     required(json.getJsonObject("settings"), "settings")
         .forEach(entry -> values.put(entry.getKey(), String.valueOf(entry.getValue())));
-    SettingValues unused = BrokerSettings.of(values);
+    var _ = BrokerSettings.of(values);
     return values;
   }
 

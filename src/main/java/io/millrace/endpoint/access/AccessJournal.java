@@ -62,6 +62,7 @@ public final class AccessJournal {
     return refusals;
   }
 
+  @SuppressWarnings("ReferenceEquality") // A marker object.
   boolean isAudited() {
     return audit != AuditTrail.NONE;
   }

@@ -311,6 +311,7 @@ public final class ClientAccess {
         && (!request.equals("OffsetCommit") || client.audit().isFirstCommit(group));
   }
 
+  @SuppressWarnings("ReferenceEquality") // Unchanged rights have the same version object.
   private Decisions decisions() {
     Decisions known = decisions;
     Object version = version();

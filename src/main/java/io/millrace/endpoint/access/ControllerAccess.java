@@ -211,20 +211,19 @@ public final class ControllerAccess implements CommandClient {
   }
 
   private int partitionsChangedBy(ControllerCommand<?> command) {
-    if (command instanceof ControllerCommand.CreateTopic create) {
-      return control.image().topic(create.name()).isPresent()
-          ? 0
-          : create.partitions() == ControllerCommand.CreateTopic.DEFAULT
-              ? control.defaultPartitions()
-              : create.partitions();
-    } else if (command instanceof ControllerCommand.DeleteTopic delete) {
-      return partitionsOf(delete.name());
-    } else if (command instanceof ControllerCommand.CreatePartitions create) {
-      return create.totalPartitions() - partitionsOf(create.name());
-    } else if (command instanceof ControllerCommand.BeginSplit split && !split.validateOnly()) {
-      return split.parents();
-    }
-    return 0;
+    return switch (command) {
+      case ControllerCommand.CreateTopic create ->
+          control.image().topic(create.name()).isPresent()
+              ? 0
+              : create.partitions() == ControllerCommand.CreateTopic.DEFAULT
+                  ? control.defaultPartitions()
+                  : create.partitions();
+      case ControllerCommand.DeleteTopic delete -> partitionsOf(delete.name());
+      case ControllerCommand.CreatePartitions create ->
+          create.totalPartitions() - partitionsOf(create.name());
+      case ControllerCommand.BeginSplit split when !split.validateOnly() -> split.parents();
+      default -> 0;
+    };
   }
 
   private int partitionsOf(TopicName topic) {

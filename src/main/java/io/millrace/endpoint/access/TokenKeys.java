@@ -47,7 +47,7 @@ final class TokenKeys {
 
   private synchronized void refresh() {
     if (next == null && last.isComplete() && untilNextNanos() <= 0) {
-      var unused = fetch();
+      var _ = fetch();
     }
   }
 

@@ -314,7 +314,7 @@ public final class ProblemAdmin {
       problems.addAll(silentNodes(about, reports));
       problems.addAll(notes);
     }
-    problems.sort(Comparator.comparing(Entry::kind).thenComparing(Entry::sinceMs));
+    problems.sort(Comparator.comparing(Entry::kind).thenComparingLong(Entry::sinceMs));
     Map<Kind, Integer> omitted = new TreeMap<>();
     reports
         .byNode()

@@ -41,8 +41,7 @@ public final class SplitAdmin {
   private static final long POLL_MS = 20;
   private static final long EXAMINE_AGAIN_MS = 200;
   private static final int MAX_NAMED = 50;
-  private static final String UNSEEN_BY_EARLIER_RELEASE =
-      "conditional writers, forwarders, readers of chosen partitions and Kafka Streams on node %s, which runs an earlier release";
+
   private static final List<String> NEVER_SEEN =
       List.of(
           "producers that have not written in the last %s minutes, or since their node started"
@@ -213,9 +212,14 @@ public final class SplitAdmin {
                     .details()
                     .ifPresentOrElse(
                         details -> warnings.addAll(details.warnings()),
-                        () -> all.add(UNSEEN_BY_EARLIER_RELEASE.formatted(node.value()))));
+                        () -> all.add(unseenByEarlierRelease(node))));
     limited(List.copyOf(warnings)).forEach(each -> all.add(SplitReport.WARNING + each));
     return all;
+  }
+
+  private static String unseenByEarlierRelease(NodeId node) {
+    return "conditional writers, forwarders, readers of chosen partitions and Kafka Streams on node %s, which runs an earlier release"
+        .formatted(node.value());
   }
 
   private boolean isDown(NodeId node) {

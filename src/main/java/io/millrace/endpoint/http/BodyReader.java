@@ -138,7 +138,7 @@ public final class BodyReader implements Handler<RoutingContext> {
       }
       body.writeBytes(part);
       if (memory.isYielded()) {
-        boolean unused = memory.askAgain();
+        var _ = memory.askAgain();
       }
     }
 

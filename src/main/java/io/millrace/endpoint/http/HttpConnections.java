@@ -140,7 +140,7 @@ final class HttpConnections implements AutoCloseable {
       return;
     }
     Channel channel = channel(connection);
-    OutboundLimit unused = OutboundLimit.of(channel, memory, outstandingBytes);
+    var _ = OutboundLimit.of(channel, memory, outstandingBytes);
     Entry entry =
         new Entry(connection, slot, isProxied, time.monotonicNanos() + handshakeTimeoutNanos);
     entries.put(channel, entry);

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +147,7 @@ final class JsonMembers {
     }
     Map<String, String> texts = new HashMap<>();
     entries.forEach((key, text) -> texts.put(String.valueOf(key), setting(name, text)));
-    return texts;
+    return Collections.unmodifiableMap(texts);
   }
 
   /**

@@ -20,21 +20,6 @@ import java.io.IOException;
 final class ManualRoutes implements HttpRoutes {
   private static final String PATH = "/docs/";
 
-  /** The page for an address that the manual lacks. Its parameter is the path to the index. */
-  private static final String MISSING_PAGE =
-      """
-      <!doctype html>
-      <html lang="en">
-      <meta name="viewport" content="width=device-width, initial-scale=1">
-      <title>No such page · Millrace</title>
-      <link rel="stylesheet" href="%1$sassets/manual.css">
-      <main class="missing">
-      <h1>The manual has no such page</h1>
-      <p>The address may be mistyped, or belong to another release.</p>
-      <p><a href="%1$sindex.html">Browse or search the manual</a></p>
-      </main>
-      """;
-
   private final ManualFiles files;
 
   ManualRoutes(ManualFiles files) {
@@ -113,7 +98,7 @@ final class ManualRoutes implements HttpRoutes {
       String root = "../".repeat((int) name.chars().filter(each -> each == '/').count());
       ConsoleRoutes.respond(context, ConsoleFiles.typeOf("index.html"), "no-store")
           .setStatusCode(404)
-          .end(MISSING_PAGE.formatted(root));
+          .end(missingPage(root));
     } else {
       context.fail(
           new StreamException(
@@ -136,5 +121,22 @@ final class ManualRoutes implements HttpRoutes {
       }
       Download.send(context, file.content());
     }
+  }
+
+  /** The page for an address that the manual lacks. */
+  private static String missingPage(String root) {
+    return """
+      <!doctype html>
+      <html lang="en">
+      <meta name="viewport" content="width=device-width, initial-scale=1">
+      <title>No such page · Millrace</title>
+      <link rel="stylesheet" href="%1$sassets/manual.css">
+      <main class="missing">
+      <h1>The manual has no such page</h1>
+      <p>The address may be mistyped, or belong to another release.</p>
+      <p><a href="%1$sindex.html">Browse or search the manual</a></p>
+      </main>
+      """
+        .formatted(root);
   }
 }

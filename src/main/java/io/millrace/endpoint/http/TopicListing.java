@@ -43,10 +43,10 @@ final class TopicListing {
   private static final Map<String, Comparator<Row>> ORDERS =
       Map.of(
           "name", Comparator.comparing(Row::name),
-          "partitionCount", Comparator.comparing(row -> row.topic().partitions().size()),
-          "sizeBytes", Comparator.comparing(row -> row.load().sizeBytes()),
-          "recordsInPerSecond", Comparator.comparing(row -> row.load().recordsInPerSecond()),
-          "bytesInPerSecond", Comparator.comparing(row -> row.load().bytesInPerSecond()));
+          "partitionCount", Comparator.comparingInt(row -> row.topic().partitions().size()),
+          "sizeBytes", Comparator.comparingLong(row -> row.load().sizeBytes()),
+          "recordsInPerSecond", Comparator.comparingDouble(row -> row.load().recordsInPerSecond()),
+          "bytesInPerSecond", Comparator.comparingDouble(row -> row.load().bytesInPerSecond()));
 
   private final NodeReportClient reports;
   private final NodeSettings node;

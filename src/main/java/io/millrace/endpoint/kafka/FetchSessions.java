@@ -75,6 +75,7 @@ public final class FetchSessions {
     return goOn(request, byId, session.get());
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same connection.
   private Optional<FetchSession> find(int id, Object connection) {
     return Optional.ofNullable(sessions.get(id)).filter(found -> found.owner() == connection);
   }
@@ -149,6 +150,7 @@ public final class FetchSessions {
   }
 
   /** Ends the sessions of a closed connection. */
+  @SuppressWarnings("ReferenceEquality") // The same connection.
   void closeOf(Object connection) {
     List.copyOf(sessions.values()).stream()
         .filter(session -> session.owner() == connection)

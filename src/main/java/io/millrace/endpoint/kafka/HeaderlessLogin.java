@@ -47,15 +47,13 @@ final class HeaderlessLogin {
     if (connection.isClosed()) {
       return;
     }
-    if (reply instanceof LoginReply.Challenge challenge) {
-      send(challenge.data());
-    } else if (reply instanceof LoginReply.Refused refused) {
-      connection.close("authentication failed: " + refused.reason());
-    } else if (reply instanceof LoginReply.LoggedIn done
-        && connection.onLoggedIn(done.identity())) {
-      send(done.data());
-    } else {
-      connection.close(ClientLogins.ANOTHER_USER);
+    switch (reply) {
+      case LoginReply.Challenge challenge -> send(challenge.data());
+      case LoginReply.Refused refused ->
+          connection.close("authentication failed: " + refused.reason());
+      case LoginReply.LoggedIn done when connection.onLoggedIn(done.identity()) ->
+          send(done.data());
+      default -> connection.close(ClientLogins.ANOTHER_USER);
     }
   }
 

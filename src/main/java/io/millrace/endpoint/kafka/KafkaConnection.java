@@ -281,6 +281,7 @@ public final class KafkaConnection implements FrameHandler {
     endIfDone();
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same handler.
   private boolean mayStart(KafkaCall next) {
     if (phase == Phase.CLOSED || !canRespond() || isThrottled() || awaited != null) {
       return false;
@@ -470,6 +471,7 @@ public final class KafkaConnection implements FrameHandler {
    *
    * @return false if it was logged in as another user before
    */
+  @SuppressWarnings("ReferenceEquality") // Unchanged rights have the same version object.
   public boolean onLoggedIn(Identity identity) {
     long validMs = identity.validForMs(loop.wallClockMs());
     long maxMs = loop.limits().maxReauthMs();

@@ -135,7 +135,7 @@ public final class ShareSessions {
         session.lockedPartitions().stream()
             .map(partition -> new ShareRequest.Entry(partition, ShareRequest.Action.DISCONNECT))
             .toList();
-    var unused =
+    var _ =
         loop.shares()
             .exchange(
                 ShareRequest.of(

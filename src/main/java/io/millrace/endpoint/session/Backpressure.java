@@ -103,7 +103,7 @@ final class Backpressure {
   /** Sets whether the client has to pause because of a quota. */
   void setPaused(boolean paused) {
     this.paused = paused;
-    var unused = update();
+    var _ = update();
   }
 
   /** Stops reading until the future completes. */

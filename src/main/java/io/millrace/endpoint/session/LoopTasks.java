@@ -50,7 +50,7 @@ public interface LoopTasks {
         // Netty runs tasks, and those that they add, before it reads again; timers wait for that.
         // A timer of Vert.x would end with its verticle, while other listeners still need the
         // scheduler.
-        var unused =
+        var _ =
             own.nettyEventLoop()
                 .schedule(() -> now(task), Math.max(1, delayNanos), TimeUnit.NANOSECONDS);
       }

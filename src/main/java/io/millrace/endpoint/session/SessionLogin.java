@@ -79,7 +79,7 @@ public final class SessionLogin {
       if (!mechanisms().contains(message.getMechanism())) {
         if (session.format() == WireFormat.JSON
             && message.getMechanism().equals(TokenExchange.MECHANISM)) {
-          var unused = logins.refuseWithoutTls(session.peer());
+          var _ = logins.refuseWithoutTls(session.peer());
         }
         refuse(
             ErrorCode.AUTHENTICATION_FAILED,

@@ -263,6 +263,7 @@ public final class SessionLoop implements AutoCloseable {
   }
 
   /** A change of permissions applies at once. Streams follow any other change in their turn. */
+  @SuppressWarnings("ReferenceEquality") // Unchanged rights have the same version object.
   private void onImage(ClusterImage image) {
     messages.onImage(image);
     boolean isUrgent = AccessControl.versionIn(image) != appliedAccess;

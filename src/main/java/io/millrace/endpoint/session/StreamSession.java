@@ -508,7 +508,7 @@ public final class StreamSession implements FrameHandler {
       case DEAD -> endSilent(CloseCode.SILENT_PEER, ErrorCode.IDLE_TIMEOUT);
       case IDLE -> endSilent(CloseCode.IDLE_TIMEOUT, ErrorCode.IDLE_TIMEOUT);
     }
-    var unused = backpressure.recheck();
+    var _ = backpressure.recheck();
   }
 
   private void endSilent(CloseCode code, ErrorCode error) {

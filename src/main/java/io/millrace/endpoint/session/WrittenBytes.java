@@ -25,20 +25,17 @@ final class WrittenBytes {
 
   /** The size before compression; 0 for a message without plain records. */
   static long of(SpecificRecord message) {
-    if (message instanceof ProduceRecords write) {
-      return of(write.getRecords());
-    } else if (message instanceof ProduceIf write) {
-      return of(write.getRecords());
-    } else if (message instanceof ProduceOnce write) {
-      return of(write.getRecords());
-    } else if (message instanceof ProduceBatches write) {
-      return write.getBatches().stream().mapToLong(batch -> of(batch.getRecords())).sum();
-    } else if (message instanceof ProduceWithId write) {
-      return of(write.getRecords());
-    } else if (message instanceof ProduceTransaction write) {
-      return write.getTopics().stream().mapToLong(topic -> of(topic.getRecords())).sum();
-    }
-    return 0;
+    return switch (message) {
+      case ProduceRecords write -> of(write.getRecords());
+      case ProduceIf write -> of(write.getRecords());
+      case ProduceOnce write -> of(write.getRecords());
+      case ProduceBatches write ->
+          write.getBatches().stream().mapToLong(batch -> of(batch.getRecords())).sum();
+      case ProduceWithId write -> of(write.getRecords());
+      case ProduceTransaction write ->
+          write.getTopics().stream().mapToLong(topic -> of(topic.getRecords())).sum();
+      default -> 0;
+    };
   }
 
   private static long of(List<PlainRecord> records) {

@@ -227,7 +227,7 @@ final class BoundedFrameDecoder extends WebSocket13FrameDecoder implements Incom
     if (!control) {
       messageOpen = true;
       // If the memory is not granted now, decode() returns until it is.
-      boolean unused = memory.begin(length);
+      var _ = memory.begin(length);
     }
     return true;
   }

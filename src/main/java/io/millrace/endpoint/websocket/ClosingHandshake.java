@@ -61,7 +61,7 @@ final class ClosingHandshake extends ChannelDuplexHandler {
   }
 
   private static void end(ChannelHandlerContext own) {
-    ChannelFuture unused = own.close();
+    var _ = own.close();
   }
 
   @Override

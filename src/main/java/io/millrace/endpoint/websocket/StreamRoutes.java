@@ -239,7 +239,7 @@ public final class StreamRoutes implements HttpRoutes {
         subscribe(context, name, socket ? null : request.getHeader("Last-Event-ID"), partitions);
     if (!socket && query != null) {
       // It refuses the fields that a ticket hides.
-      var unused = query.within(access.identity().scopeFor(name.value()));
+      var _ = query.within(access.identity().scopeFor(name.value()));
     }
     if (!socket && topic != null && subscribe.getStart().equals(StartSpec.TABLE)) {
       KeyClient.requireIndex(topic);

@@ -5,7 +5,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.TooLongFrameException;
@@ -259,7 +258,7 @@ final class WebSocketInboundHandler extends ChannelInboundHandlerAdapter {
               : "a frame breaks RFC 6455: " + corrupted.getMessage());
     } else {
       // The connection is broken already; channelInactive will report that it is closed.
-      ChannelFuture unused = context.close();
+      var _ = context.close();
     }
   }
 }

@@ -13,7 +13,6 @@ import io.millrace.net.CloseDeadline;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -259,7 +258,7 @@ final class WebSocketTransport implements SessionTransport {
       return;
     }
     // The channel reports a lost connection, not each write.
-    ChannelFuture unused = channel.write(bytes);
+    var _ = channel.write(bytes);
     if (!flushQueued) {
       flushQueued = true;
       flushes.add(this);

@@ -171,7 +171,7 @@ final class BrokerFetches {
         data.metadata().isFull()
             ? network.fetchWithoutSession(address, request)
             : network.fetch(address, request);
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         fetched
             .thenAccept(
                 reply -> onReply((FetchResponse) reply.body(), reply.version(), sent, replies))

@@ -87,7 +87,7 @@ final class SourceFetcher {
     asks.forEach(ask -> topics.put(ask.request().partition().topic().value(), nowNanos));
     isStale = false;
     isRefreshing = true;
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         metadata
             .of(topics.keySet())
             .whenComplete(
@@ -147,7 +147,7 @@ final class SourceFetcher {
   }
 
   private void answer(Ask ask, CompletableFuture<SourceReply> later) {
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         later.whenComplete(
             (reply, failure) -> {
               if (reply == null) {

@@ -169,7 +169,7 @@ final class SourceNetwork {
     try {
       Client open = client;
       if (open == null && unanswered.isEmpty()) {
-        boolean unused = wakeups.tryAcquire(timeoutMs, TimeUnit.MILLISECONDS);
+        var _ = wakeups.tryAcquire(timeoutMs, TimeUnit.MILLISECONDS);
         wakeups.drainPermits();
         return;
       }

@@ -92,7 +92,7 @@ final class TreeWriter {
       }
       int shared = differing < 0 ? length : differing;
       if (at + GROUP_HEADER_BYTES + length - shared + MAX_ADDRESS_BYTES > PAGE_BYTES) {
-        var unused = endChild();
+        var _ = endChild();
         beginGroup(terms, from, length, 0);
       } else if (differing >= 0 || at - addressesAt + MAX_ADDRESS_BYTES > MAX_GROUP_BYTES) {
         beginGroup(terms, from, length, shared);

@@ -64,6 +64,7 @@ final class UnsyncedSegments {
   }
 
   /** Returns true for the first tail of a segment. */
+  @SuppressWarnings("ReferenceEquality") // The same open file.
   boolean add(PartitionId id, Tail tail) throws IOException {
     Segment segment = byPath.get(tail.file());
     boolean isNew = segment == null;

@@ -19,17 +19,21 @@ public record StoredBatches(ByteBuffer bytes, List<AbortedTransaction> aborted) 
    * @throws IOException if the log is damaged or cannot be read
    */
   public static StoredBatches load(ReadOutcome outcome) throws IOException {
-    if (outcome instanceof ReadOutcome.Cold cold) {
-      return load(cold.task().run());
-    } else if (outcome instanceof ReadOutcome.Damaged damaged) {
-      throw new IOException(damaged.reason());
-    } else if (outcome instanceof ReadOutcome.Batches batches) {
-      try {
-        return new StoredBatches(batches.slice().readAll(), batches.aborted());
-      } finally {
-        batches.slice().release();
+    switch (outcome) {
+      case ReadOutcome.Cold cold -> {
+        return load(cold.task().run());
+      }
+      case ReadOutcome.Damaged damaged -> throw new IOException(damaged.reason());
+      case ReadOutcome.Batches batches -> {
+        try {
+          return new StoredBatches(batches.slice().readAll(), batches.aborted());
+        } finally {
+          batches.slice().release();
+        }
+      }
+      default -> {
+        return new StoredBatches(ByteBuffer.allocate(0), List.of());
       }
     }
-    return new StoredBatches(ByteBuffer.allocate(0), List.of());
   }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -56,7 +57,7 @@ public record CompactedSegment(long baseOffset, long nextOffset, int sizeBytes, 
                     .formatted(path, found, left.records)));
       }
     }
-    return older;
+    return Collections.unmodifiableList(older);
   }
 
   /** Counts across files, since the older copy of a merged segment is several. */

@@ -66,6 +66,7 @@ final class SegmentFile {
   }
 
   /** Releases the file of {@link #acquireForWriting}. */
+  @SuppressWarnings("ReferenceEquality") // The same open file.
   synchronized void releaseWriter(DiskFile writable) throws IOException {
     boolean isShared = writable == file;
     release();

@@ -17,6 +17,7 @@ import io.millrace.model.status.LogDescription;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -494,7 +495,7 @@ public final class SegmentedLog implements PartitionLog {
               truncations,
               isUnchanged));
     }
-    return snapshots;
+    return Collections.unmodifiableList(snapshots);
   }
 
   /** The present segments, oldest first. */

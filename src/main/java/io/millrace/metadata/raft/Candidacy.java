@@ -57,14 +57,11 @@ final class Candidacy implements RaftLoop.ElectionTimer {
 
   /** Passes a message to the library, in its turn among those that the library has queued. */
   void deliver(RaftMessage message) {
-    if (message instanceof PreVoteResponse answer) {
-      loop.submit(() -> onPreVoteResponse(answer));
-    } else if (message instanceof PreVoteRequest ask) {
-      loop.submit(() -> onPreVoteRequest(ask));
-    } else if (message instanceof VoteRequest ask) {
-      loop.submit(() -> onVoteRequest(ask));
-    } else {
-      node.handle(message);
+    switch (message) {
+      case PreVoteResponse answer -> loop.submit(() -> onPreVoteResponse(answer));
+      case PreVoteRequest ask -> loop.submit(() -> onPreVoteRequest(ask));
+      case VoteRequest ask -> loop.submit(() -> onVoteRequest(ask));
+      default -> node.handle(message);
     }
   }
 

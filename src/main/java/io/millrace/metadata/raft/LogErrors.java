@@ -11,24 +11,24 @@ final class LogErrors {
   private LogErrors() {}
 
   static StreamException of(Throwable error) {
-    if (error instanceof StreamException known) {
-      return known;
-    } else if (error instanceof NotLeaderException) {
-      return notLeader();
-    } else if (error instanceof IndeterminateStateException) {
-      return new StreamException(
-          ErrorCode.LEADER_NOT_AVAILABLE,
-          "this node lost leadership of the metadata log before the result of the change was known;"
-              + " check whether it was made, then retry",
-          error);
-    } else if (error instanceof CannotReplicateException) {
-      return new StreamException(
-          ErrorCode.THROTTLED,
-          "the metadata log accepts no changes at the moment; retry shortly",
-          error);
-    }
-    return new StreamException(
-        ErrorCode.LEADER_NOT_AVAILABLE, "the metadata log did not accept the change", error);
+    return switch (error) {
+      case StreamException known -> known;
+      case NotLeaderException _ -> notLeader();
+      case IndeterminateStateException _ ->
+          new StreamException(
+              ErrorCode.LEADER_NOT_AVAILABLE,
+              "this node lost leadership of the metadata log before the result of the change was known;"
+                  + " check whether it was made, then retry",
+              error);
+      case CannotReplicateException _ ->
+          new StreamException(
+              ErrorCode.THROTTLED,
+              "the metadata log accepts no changes at the moment; retry shortly",
+              error);
+      default ->
+          new StreamException(
+              ErrorCode.LEADER_NOT_AVAILABLE, "the metadata log did not accept the change", error);
+    };
   }
 
   static StreamException notLeader() {

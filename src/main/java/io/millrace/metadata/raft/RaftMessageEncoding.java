@@ -57,29 +57,27 @@ final class RaftMessageEncoding {
 
   static byte[] encode(RaftMessage message) {
     RaftBytesWriter out = new RaftBytesWriter().int8(VERSION);
-    if (message instanceof AppendEntriesRequest append) {
-      append(begin(out, APPEND, message), append);
-    } else if (message instanceof AppendEntriesSuccessResponse appended) {
-      begin(out, APPENDED, message)
-          .int64(appended.getLastLogIndex())
-          .int64(appended.getQuerySequenceNumber())
-          .int64(appended.getFlowControlSequenceNumber());
-    } else if (message instanceof RefusedAppend refused) {
-      begin(out, REFUSED, message)
-          .int64(refused.getExpectedNextIndex())
-          .int64(refused.getQuerySequenceNumber())
-          .int64(refused.getFlowControlSequenceNumber())
-          .int64(refused.lastLogIndex());
-    } else if (message instanceof InstallSnapshotRequest snapshot) {
-      snapshot(begin(out, SNAPSHOT, message), snapshot);
-    } else if (message instanceof InstallSnapshotResponse nextChunk) {
-      begin(out, NEXT_CHUNK, message)
-          .int64(nextChunk.getSnapshotIndex())
-          .int32(nextChunk.getRequestedSnapshotChunkIndex())
-          .int64(nextChunk.getQuerySequenceNumber())
-          .int64(nextChunk.getFlowControlSequenceNumber());
-    } else {
-      election(out, message);
+    switch (message) {
+      case AppendEntriesRequest append -> append(begin(out, APPEND, message), append);
+      case AppendEntriesSuccessResponse appended ->
+          begin(out, APPENDED, message)
+              .int64(appended.getLastLogIndex())
+              .int64(appended.getQuerySequenceNumber())
+              .int64(appended.getFlowControlSequenceNumber());
+      case RefusedAppend refused ->
+          begin(out, REFUSED, message)
+              .int64(refused.getExpectedNextIndex())
+              .int64(refused.getQuerySequenceNumber())
+              .int64(refused.getFlowControlSequenceNumber())
+              .int64(refused.lastLogIndex());
+      case InstallSnapshotRequest snapshot -> snapshot(begin(out, SNAPSHOT, message), snapshot);
+      case InstallSnapshotResponse nextChunk ->
+          begin(out, NEXT_CHUNK, message)
+              .int64(nextChunk.getSnapshotIndex())
+              .int32(nextChunk.getRequestedSnapshotChunkIndex())
+              .int64(nextChunk.getQuerySequenceNumber())
+              .int64(nextChunk.getFlowControlSequenceNumber());
+      default -> election(out, message);
     }
     return out.toBytes();
   }
@@ -89,25 +87,23 @@ final class RaftMessageEncoding {
   }
 
   private static void election(RaftBytesWriter out, RaftMessage message) {
-    if (message instanceof PreVoteRequest preVote) {
-      begin(out, PRE_VOTE, message)
-          .int32(preVote.getLastLogTerm())
-          .int64(preVote.getLastLogIndex());
-    } else if (message instanceof PreVoteResponse preVoted) {
-      begin(out, PRE_VOTED, message).bool(preVoted.isGranted());
-    } else if (message instanceof VoteRequest vote) {
-      begin(out, VOTE, message)
-          .int32(vote.getLastLogTerm())
-          .int64(vote.getLastLogIndex())
-          .bool(vote.isSticky());
-    } else if (message instanceof VoteResponse voted) {
-      begin(out, VOTED, message).bool(voted.isGranted());
-    } else if (message instanceof TriggerLeaderElectionRequest takeOver) {
-      begin(out, TAKE_OVER, message)
-          .int32(takeOver.getLastLogTerm())
-          .int64(takeOver.getLastLogIndex());
-    } else {
-      throw new IllegalArgumentException("not a Raft message: " + message);
+    switch (message) {
+      case PreVoteRequest preVote ->
+          begin(out, PRE_VOTE, message)
+              .int32(preVote.getLastLogTerm())
+              .int64(preVote.getLastLogIndex());
+      case PreVoteResponse preVoted -> begin(out, PRE_VOTED, message).bool(preVoted.isGranted());
+      case VoteRequest vote ->
+          begin(out, VOTE, message)
+              .int32(vote.getLastLogTerm())
+              .int64(vote.getLastLogIndex())
+              .bool(vote.isSticky());
+      case VoteResponse voted -> begin(out, VOTED, message).bool(voted.isGranted());
+      case TriggerLeaderElectionRequest takeOver ->
+          begin(out, TAKE_OVER, message)
+              .int32(takeOver.getLastLogTerm())
+              .int64(takeOver.getLastLogIndex());
+      default -> throw new IllegalArgumentException("not a Raft message: " + message);
     }
   }
 

@@ -61,7 +61,8 @@ public enum SplitObstacle {
       return List.of();
     }
     SettingValues changed = SettingValues.of(TopicSettings.all(), Map.of()).with(changes);
-    String cause = "topic '%s' was split, so a key can have records in two partitions. ";
+    String cause =
+        "topic '%s' was split, so a key can have records in two partitions. ".formatted(topic);
     String remedy = " To avoid that, copy the records to a new topic";
     List<String> effects = new ArrayList<>();
     if (changed.get(TopicSettings.KEY_INDEX_ENABLE)) {
@@ -72,7 +73,7 @@ public enum SplitObstacle {
       effects.add(
           "Compaction keeps its value from before the split, which returns when a later tombstone expires.");
     }
-    return effects.stream().map(effect -> cause.formatted(topic) + effect + remedy).toList();
+    return effects.stream().map(effect -> cause + effect + remedy).toList();
   }
 
   private static boolean isCompacted(SettingValues values) {

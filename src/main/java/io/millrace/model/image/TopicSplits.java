@@ -3,6 +3,7 @@ package io.millrace.model.image;
 import io.millrace.model.ChildPartition;
 import io.millrace.model.OffsetResult;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntToLongFunction;
@@ -153,7 +154,7 @@ public record TopicSplits(List<Split> all) {
     Boundary parent = origin.boundaries().get(partition - origin.parents());
     List<Boundary> ancestors = new ArrayList<>(List.of(parent));
     ancestors.addAll(ancestorsOf(parent.partition()));
-    return ancestors;
+    return Collections.unmodifiableList(ancestors);
   }
 
   /** The finished splits, as {@code offset:epoch,offset:epoch;...}. */

@@ -105,6 +105,7 @@ final class JsonInput {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // A marker object.
   private @org.jspecify.annotations.Nullable Object defaultOf(Field field, String path) {
     if (!field.hasDefaultValue()) {
       throw MessageFormatError.request(path + "." + field.name() + " is missing");

@@ -2,7 +2,6 @@ package io.millrace.schema.format;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -74,8 +73,7 @@ record Column(List<Choice> choices, boolean nullable) {
         case BOOLEAN -> out.writeBoolean(cell.equals("1") || cell.equalsIgnoreCase("true"));
         case OBJECT, ARRAY -> {
           // Refuses what is more than one value, and would add members to the row.
-          JsonNode unused =
-              JsonTree.parseValue(StandardCharsets.UTF_8.encode(cell), Integer.MAX_VALUE);
+          var _ = JsonTree.parseValue(StandardCharsets.UTF_8.encode(cell), Integer.MAX_VALUE);
           out.writeRawValue(cell);
         }
         case DOUBLE, FLOAT, STRING, SYMBOL -> {

@@ -30,7 +30,7 @@ final class JsonSchema implements ParsedSchema {
       JsonSchemaValidator.requireValidSchema(documents.root());
       documents.requireReferences();
       // It is not kept, since most schemas never check a value on this node.
-      var unused = new JsonSchemaValidator(documents);
+      var _ = new JsonSchemaValidator(documents);
     }
     return new JsonSchema(documents);
   }

@@ -2,6 +2,7 @@ package io.millrace.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -193,7 +194,7 @@ final class JsonSchemaCompatibility {
     if (part.json().has("$ref")) {
       problems.addAll(compareTarget(path, part, records));
       if (part.isReferenceAlone()) {
-        return problems;
+        return Collections.unmodifiableList(problems);
       }
     }
     Set<String> types = new TreeSet<>(JsonSchemaNode.TYPES);
@@ -204,7 +205,7 @@ final class JsonSchemaCompatibility {
         problems.addAll(compare(path, member.getKey(), part, records, types));
       }
     }
-    return problems;
+    return Collections.unmodifiableList(problems);
   }
 
   private List<String> compareTarget(
@@ -360,7 +361,7 @@ final class JsonSchemaCompatibility {
                       + " allows additional properties")
               : found);
     }
-    return problems;
+    return Collections.unmodifiableList(problems);
   }
 
   /** Compares properties that the reader does not name. */

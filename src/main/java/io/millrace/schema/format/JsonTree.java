@@ -22,7 +22,6 @@ import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -145,7 +144,7 @@ final class JsonTree {
     try {
       if (!isAscii) {
         // The parser would put replacement characters in place of what it cannot decode.
-        CharBuffer unused = StandardCharsets.UTF_8.newDecoder().decode(json.duplicate());
+        var _ = StandardCharsets.UTF_8.newDecoder().decode(json.duplicate());
       }
       JsonNode tree = reader.readTree(new ByteBufferBackedInputStream(json.duplicate()));
       if (tree.isMissingNode()) {

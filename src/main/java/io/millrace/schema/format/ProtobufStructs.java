@@ -63,14 +63,12 @@ final class ProtobufStructs {
       return !message.getDescriptorForType().getName().equals("Value");
     }
     Object content = fields.values().iterator().next();
-    if (content instanceof List<?> items) {
-      return items.stream().allMatch(item -> isWhole((Message) item));
-    } else if (content instanceof Double number) {
-      return Double.isFinite(number) && !number.equals(-0.0);
-    } else if (content instanceof EnumValueDescriptor nothing) {
-      return nothing.getNumber() == 0;
-    }
-    return !(content instanceof Message inner) || isWhole(inner);
+    return switch (content) {
+      case List<?> items -> items.stream().allMatch(item -> isWhole((Message) item));
+      case Double number -> Double.isFinite(number) && !number.equals(-0.0);
+      case EnumValueDescriptor nothing -> nothing.getNumber() == 0;
+      default -> !(content instanceof Message inner) || isWhole(inner);
+    };
   }
 
   /** The counterpart of {@link #isByFields} for the JSON that a message holds. */

@@ -74,7 +74,7 @@ public final class UnnamedVersion {
   private static int oddBytesIn(ParsedSchema schema, ByteBuffer json, int maxBytes) {
     Doubts doubts = new Doubts();
     try {
-      byte[] unused = schema.fromJsonTruncatingTimes(JsonValue.noting(json, doubts), maxBytes);
+      var _ = schema.fromJsonTruncatingTimes(JsonValue.noting(json, doubts), maxBytes);
       return doubts.oddBytes;
     } catch (IOException e) {
       return Integer.MAX_VALUE;

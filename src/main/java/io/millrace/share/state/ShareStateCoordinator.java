@@ -58,30 +58,25 @@ public final class ShareStateCoordinator implements Coordinator<ShareStateRecord
       long requestId, ShareStateRequest<?> request, long nowMs) {
     List<ShareStateRecord> records = new ArrayList<>(1);
     ShareStateReply reply;
-    if (request instanceof ShareStateRequest.Write write) {
-      reply = write(write, records);
-    } else if (request instanceof ShareStateRequest.Load load) {
-      reply = load(load, nowMs, records);
-    } else if (request instanceof ShareStateRequest.LoadMore more) {
-      reply = loadMore(more);
-    } else if (request instanceof ShareStateRequest.Read read) {
-      reply = read(read);
-    } else if (request instanceof ShareStateRequest.Reset reset) {
-      reply = reset(reset, nowMs, records);
-    } else if (request instanceof ShareStateRequest.FindNeeded find) {
-      reply = needed(find.partitions());
-    } else if (request instanceof ShareStateRequest.Delete delete) {
-      List<StoredQueue> deleted =
-          queuesOf(delete.groupId())
-              .filter(
-                  queue ->
-                      delete.topics().isEmpty()
-                          || delete.topics().contains(queue.partition().topicId()))
-              .toList();
-      deleted.forEach(queue -> queue.replace(null, records));
-      reply = offsets(deleted.stream());
-    } else {
-      reply = offsets(queuesOf(request.groupId()));
+    switch (request) {
+      case ShareStateRequest.Write write -> reply = write(write, records);
+      case ShareStateRequest.Load load -> reply = load(load, nowMs, records);
+      case ShareStateRequest.LoadMore more -> reply = loadMore(more);
+      case ShareStateRequest.Read read -> reply = read(read);
+      case ShareStateRequest.Reset reset -> reply = reset(reset, nowMs, records);
+      case ShareStateRequest.FindNeeded find -> reply = needed(find.partitions());
+      case ShareStateRequest.Delete delete -> {
+        List<StoredQueue> deleted =
+            queuesOf(delete.groupId())
+                .filter(
+                    queue ->
+                        delete.topics().isEmpty()
+                            || delete.topics().contains(queue.partition().topicId()))
+                .toList();
+        deleted.forEach(queue -> queue.replace(null, records));
+        reply = offsets(deleted.stream());
+      }
+      default -> reply = offsets(queuesOf(request.groupId()));
     }
     return new CoordinatorResult<>(
         records, List.of(), List.of(new Reply<>(requestId, reply)), List.of());

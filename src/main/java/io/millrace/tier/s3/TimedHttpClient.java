@@ -76,7 +76,7 @@ final class TimedHttpClient implements SdkHttpClient {
       throws IOException {
     CompletableFuture<Boolean> isLate =
         new CompletableFuture<Boolean>().completeOnTimeout(true, limitMs, TimeUnit.MILLISECONDS);
-    var unused =
+    var _ =
         isLate.thenAccept(
             late -> {
               if (late) {

@@ -43,6 +43,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,7 +145,7 @@ final class BusClusterPort implements ClusterPort {
     for (Position position : positionsOf(action, groups)) {
       positions.add(position.queue().isPresent() ? withPages(position) : position);
     }
-    return positions;
+    return Collections.unmodifiableList(positions);
   }
 
   private Position withPages(Position position) throws IOException {

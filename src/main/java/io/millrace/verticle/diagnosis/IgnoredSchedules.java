@@ -97,7 +97,7 @@ final class IgnoredSchedules {
   private Future<OptionalLong> search(PartitionId id, long offset) {
     Promise<OptionalLong> found = Promise.promise();
     var entry = new FetchRequest.Entry(id, offset, -1, READ_BYTES, Isolation.UNCOMMITTED);
-    var unused =
+    var _ =
         node.clients()
             .partitions()
             .fetch(

@@ -374,24 +374,23 @@ public final class ReplicaFetcher {
 
       boolean isFull = result.slice().isPresent() && 2 * receivedBytes >= maxBytes;
       FollowerReplyHandler.Next next = steps.take(partition, result, () -> onBusyEnded(partition));
-      if (next == FollowerReplyHandler.Next.FETCH) {
-        partition.succeeded();
-        if (result.highWatermark() >= 0) {
-          long endOffset = partition.hosted().partition().log().endOffset();
-          // After an empty reply, asking again at once would spin.
-          partition.onPosition(hasReplyRecords && endOffset < result.highWatermark(), now);
+      switch (next) {
+        case FETCH -> {
+          partition.succeeded();
+          if (result.highWatermark() >= 0) {
+            long endOffset = partition.hosted().partition().log().endOffset();
+            // After an empty reply, asking again at once would spin.
+            partition.onPosition(hasReplyRecords && endOffset < result.highWatermark(), now);
+          }
+          if (!isFull && partition.mustFlushFirst()) {
+            leader.inSync.addFlushing(partition);
+          } else {
+            makeReady(partition);
+          }
         }
-        if (!isFull && partition.mustFlushFirst()) {
-          leader.inSync.addFlushing(partition);
-        } else {
-          makeReady(partition);
-        }
-      } else if (next == FollowerReplyHandler.Next.BACK_OFF) {
-        delay(partition, now);
-      } else if (next == FollowerReplyHandler.Next.BUSY) {
-        partition.toBusy();
-      } else {
-        forget(partition);
+        case BACK_OFF -> delay(partition, now);
+        case BUSY -> partition.toBusy();
+        default -> forget(partition);
       }
     }
 

@@ -92,7 +92,7 @@ public final class SchemaVerticle extends VerticleBase {
               latest.set(coordinator.image(), endOffset);
               if (!latest.isLoaded()) {
                 // If the leader does not answer, the next part or the next request asks again.
-                CompletableFuture<?> unused = latest.newest();
+                var _ = latest.newest();
               }
             });
     return Future.succeededFuture();

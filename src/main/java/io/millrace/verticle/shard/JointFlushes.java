@@ -5,6 +5,7 @@ import io.millrace.log.LogTask;
 import io.millrace.log.Workers;
 import io.millrace.partition.Partition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +100,7 @@ final class JointFlushes {
     if (!isLone) {
       journal.maintenance().ifPresent(this::maintain);
     }
-    return others;
+    return Collections.unmodifiableList(others);
   }
 
   /** After {@link #start}, removes a partition for which it had no room; null if there is none. */

@@ -54,7 +54,7 @@ final class RegistryReads {
     CompletableFuture<BatchCheck> read = check.settled();
     isReading = true;
     begun++;
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         read.whenComplete(
             (result, failure) ->
                 handBack.accept(

@@ -168,7 +168,7 @@ final class TierScheduler implements ShardListener {
 
     @Override
     public void commit(int leaderEpoch, TierPointer next, Consumer<ErrorCode> whenAnswered) {
-      var unused =
+      var _ =
           environment
               .commits()
               .commit(id, leaderEpoch, next)

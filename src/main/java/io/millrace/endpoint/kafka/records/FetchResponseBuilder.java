@@ -154,6 +154,7 @@ final class FetchResponseBuilder {
   }
 
   /** The client may have lost its rights while the request waited for records. */
+  @SuppressWarnings("ReferenceEquality") // Unchanged rights have the same version object.
   private void addIfAllowed(FetchedPartition partition, ReadResult result) {
     if (topics.access().version() != accessVersion && !mayRead(partition)) {
       result.slice().ifPresent(RecordSlice::release);

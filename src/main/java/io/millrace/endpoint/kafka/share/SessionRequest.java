@@ -238,7 +238,7 @@ final class SessionRequest {
             partition,
             acquired.stream().map(range -> range.acknowledge(AcknowledgeType.UNDELIVERED)).toList(),
             Action.NONE);
-    var unused =
+    var _ =
         loop.shares()
             .exchange(
                 ShareRequest.of(

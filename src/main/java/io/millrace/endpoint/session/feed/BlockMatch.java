@@ -73,7 +73,7 @@ final class BlockMatch implements FilterIndex.Verdicts<WantedQueries.Wanted> {
     boolean isInDoubt = false;
     try {
       for (boolean hasTime = true; hasTime && split.hasMore(); split.skip()) {
-        var unused = topic.queries.index().match(split.current(), decoder, this);
+        var _ = topic.queries.index().match(split.current(), decoder, this);
         hasTime = loop.scheduler().hasTime();
       }
     } catch (UnparsedSchemaException | UnknownSchemaException | StreamException e) {

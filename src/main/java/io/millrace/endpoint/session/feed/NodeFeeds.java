@@ -35,7 +35,7 @@ public final class NodeFeeds {
 
   /** Adds the metrics of the feeds. */
   public void measure(Metrics metrics) {
-    var unused =
+    var _ =
         metrics.gauge(
             "millrace.feeds",
             "Partitions whose end this node follows for its subscribers, once for each isolation"

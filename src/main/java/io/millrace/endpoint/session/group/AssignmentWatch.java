@@ -44,6 +44,7 @@ final class AssignmentWatch {
    *
    * @param changed whether that heartbeat changed something
    */
+  @SuppressWarnings("ReferenceEquality") // The same request.
   void await(String group, Member member, boolean changed) {
     if (changed) {
       idleAnswers = 0;

@@ -237,6 +237,7 @@ public final class StreamSubscription implements OpenStream {
   }
 
   /** Ends the stream if the client may not read its topics, or for its group, any more. */
+  @SuppressWarnings("ReferenceEquality") // Unchanged rights have the same version object.
   private boolean isStillAllowed() {
     if (access.version() == accessVersion) {
       return true;

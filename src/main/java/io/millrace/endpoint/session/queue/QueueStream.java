@@ -349,6 +349,7 @@ public final class QueueStream implements OpenStream {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // Unchanged rights have the same version object.
   public void onImage() {
     if (ended != null) {
       return;

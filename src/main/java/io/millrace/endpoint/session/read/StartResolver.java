@@ -196,15 +196,16 @@ public final class StartResolver {
 
   private OffsetsRequest.Entry question(StartSpec start, StreamCursor cursor) {
     PartitionId partition = cursor.partition();
-    if (start instanceof StartSpec.Earliest) {
-      return new OffsetsRequest.Entry(partition, OffsetsRequest.EARLIEST);
-    } else if (start instanceof StartSpec.Timestamp timestamp) {
-      return new OffsetsRequest.Entry(partition, timestamp.timestampMs(), -1, isolation);
-    } else if (start instanceof StartSpec.Resume resume) {
-      int epoch = Objects.requireNonNull(resume.positions().get(partition)).leaderEpoch();
-      return LeaderChange.commonEnd(partition, epoch);
-    }
-    return loop.sharedOffsets().endOf(partition, isolation);
+    return switch (start) {
+      case StartSpec.Earliest _ -> new OffsetsRequest.Entry(partition, OffsetsRequest.EARLIEST);
+      case StartSpec.Timestamp timestamp ->
+          new OffsetsRequest.Entry(partition, timestamp.timestampMs(), -1, isolation);
+      case StartSpec.Resume resume -> {
+        int epoch = Objects.requireNonNull(resume.positions().get(partition)).leaderEpoch();
+        yield LeaderChange.commonEnd(partition, epoch);
+      }
+      default -> loop.sharedOffsets().endOf(partition, isolation);
+    };
   }
 
   private void requireThisCluster(String clusterId) {

@@ -10,6 +10,7 @@ import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.StreamPartition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -137,7 +138,7 @@ public final class StreamCursors extends FoldableCursors {
                 cursor.topic().value(), name.topicId().toString(), name.partition(), end, -1));
       }
     }
-    return entries;
+    return Collections.unmodifiableList(entries);
   }
 
   ResumeToken resumeToken(String clusterId) {

@@ -66,7 +66,7 @@ final class Excerpts implements ScanOutput {
       return;
     }
     try (RecordReader shown = RecordReader.of(query.filter().batchOf(fields), 0, 0)) {
-      var unused = shown.advance();
+      var _ = shown.advance();
       append(batch, shown);
     }
   }

@@ -91,7 +91,7 @@ public final class LastRecords {
     }
 
     FetchRequest.Entry entry = new FetchRequest.Entry(partition, offset, -1, READ_BYTES, isolation);
-    var unused =
+    var _ =
         loop.partitions()
             .fetch(
                 new FetchRequest(

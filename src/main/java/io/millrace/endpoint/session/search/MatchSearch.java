@@ -172,7 +172,7 @@ public final class MatchSearch {
     long beganNanos = loop.nowNanos();
     List<FetchRequest.Entry> entries = partitions.stream().map(this::entry).toList();
     Promise<FetchReply> fetched = Promise.promise();
-    var unused =
+    var _ =
         loop.partitions()
             .fetch(
                 new FetchRequest(

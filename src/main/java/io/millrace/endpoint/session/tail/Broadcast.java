@@ -100,7 +100,7 @@ final class Broadcast implements StreamCursor.SharedReader {
     recipients.put(cursor, recipient);
     upToDate.add(recipient);
     // First, because the tail may deliver records at once.
-    var unused = client.interestIn(cursor);
+    var _ = client.interestIn(cursor);
     cursor.toTailing();
     cursor.attach(this);
     pump.run();

@@ -149,7 +149,7 @@ public class FoldableCursors {
   void unfoldMoved() {
     for (Slot slot : slots()) {
       if (slot.hasMoved()) {
-        var unused = find(slot.partition());
+        var _ = find(slot.partition());
       }
     }
   }

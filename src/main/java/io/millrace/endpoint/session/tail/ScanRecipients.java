@@ -100,7 +100,7 @@ final class ScanRecipients implements FilterIndex.Verdicts<QueryIndex.Audience> 
   List<Recipient> all() {
     if (folded > 0) {
       for (QueryIndex.Member member : ofTopic.members()) {
-        var unused = member.client.cursorAt(scan);
+        var _ = member.client.cursorAt(scan);
       }
     }
     return List.copyOf(recipients.values());

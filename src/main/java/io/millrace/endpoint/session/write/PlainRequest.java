@@ -23,6 +23,7 @@ import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -259,7 +260,7 @@ public final class PlainRequest {
     List<ProducedRange> ranges = new ArrayList<>();
     parts.forEach(part -> ranges.addAll(part.ranges()));
     if (ranges.size() != 1) {
-      return ranges;
+      return Collections.unmodifiableList(ranges);
     }
     // All records are in one range in their order, so it need not list them.
     ProducedRange all = ranges.get(0);
