@@ -31,11 +31,9 @@ is_affected() {
 }
 
 install_tools() {
-  mkdir -p "$TOOLS/packages"
-  # The examples import the client by the name of its package.
-  ln -sfn "$PWD/src/main/resources/io/millrace/javascript" "$TOOLS/packages/millrace"
-  # Beside node_modules, from which it imports.
-  cp scripts/check/{package.json,package-lock.json,eslint.config.mjs} "$TOOLS"
+  mkdir -p "$TOOLS"
+  # Beside node_modules, in which the configurations find their imports and types.
+  cp scripts/check/{package.json,package-lock.json,eslint.config.mjs,tsconfig.base.json} "$TOOLS"
   if cmp -s "$TOOLS/package-lock.json" "$TOOLS/installed.json"; then return; fi
   npm --prefix "$TOOLS" ci --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null || fail 'npm could not fetch ESLint and TypeScript'
   cp "$TOOLS/package-lock.json" "$TOOLS/installed.json"
@@ -46,9 +44,9 @@ eslint() { "$TOOLS/node_modules/.bin/eslint" --config "$TOOLS/eslint.config.mjs"
 # check_types FILE...: tsc also reports on the older files that these import, which does not count.
 check_types() {
   local output code=0
-  output=$("$TOOLS/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --skipLibCheck --pretty false --target es2023 \
-    --module preserve --moduleDetection force --baseUrl "$TOOLS/packages" --typeRoots "$TOOLS/node_modules/@types" \
-    --types node "$@" 2>&1) || code=$?
+  # tsc takes "paths" only from a project, and a project's files only from its configuration.
+  node -p 'JSON.stringify({ extends: "./tsconfig.base.json", files: process.argv.slice(1).map((file) => path.resolve(file)) })' "$@" >"$TOOLS/tsconfig.json"
+  output=$("$TOOLS/node_modules/.bin/tsc" --project "$TOOLS" --pretty false 2>&1) || code=$?
   [[ $code -ne 0 ]] || return 0
   # A report begins with "FILE(LINE,COLUMN)", and goes on in indented lines.
   awk -F'(' 'NR == FNR { older[$0]; next } !/^ / { counts = !($1 in older) } counts { print; failed = 1 } END { exit failed }' "$OLDER" - <<<"$output"

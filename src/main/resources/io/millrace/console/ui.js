@@ -6,6 +6,7 @@ import {later, request} from './api.js';
 import {UNKNOWN, ago, count} from './format.js';
 import {oneLine, toBase64} from './value.js';
 
+/** @type {(strings: TemplateStringsArray, ...values: unknown[]) => any} */
 export const html = htm.bind(h);
 export {render, useEffect, useRef, useState};
 

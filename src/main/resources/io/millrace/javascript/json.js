@@ -2,7 +2,8 @@
 
 /**
  * Whether a value is a Uint8Array, also one of another realm, such as an iframe or a test's sandbox.
- * @type {(value: unknown) => value is Uint8Array}
+ * @param {unknown} value
+ * @returns {value is Uint8Array}
  */
 export const isUint8Array = (value) => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === 'Uint8Array';
 
