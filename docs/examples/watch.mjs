@@ -3,7 +3,7 @@
 //
 //   node watch.mjs TOPIC [ws://127.0.0.1:8080/v1/stream]
 //
-// Written against docs/reference/stream-protocol.md. Node 22 and later have WebSocket; before that: npm install ws
+// Written against docs/reference/stream-protocol.md.
 import { once } from 'node:events';
 
 const [topic, url = 'ws://127.0.0.1:8080/v1/stream'] = process.argv.slice(2);
@@ -11,7 +11,6 @@ if (!topic) {
   console.error('usage: node watch.mjs TOPIC [URL]');
   process.exit(2);
 }
-const WebSocket = globalThis.WebSocket ?? (await import('ws')).default;
 
 const CREDIT_RECORDS = 1000;
 const CREDIT_BYTES = 1 << 20;

@@ -1,8 +1,7 @@
 // The limits on speed of the long runs' JavaScript programs. speed.sh has the rule.
 import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 
-const JUDGE = fileURLToPath(new URL('speed.sh', import.meta.url));
+const JUDGE = `${import.meta.dirname}/speed.sh`;
 
 /**
  * Prints a figure that misses its limit, and returns whether the run may pass with it.

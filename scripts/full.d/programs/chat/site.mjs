@@ -79,7 +79,7 @@ export function startProxy(nodes, token) {
 }
 
 export async function startBackend(nodes, env) {
-  const backend = run('backend', 'node', ['--experimental-websocket', 'start.js'], { PORT: BACKEND_PORT, BROKERS: nodes.map(urlOf).join(), ...env });
+  const backend = run('backend', 'node', ['start.js'], { PORT: BACKEND_PORT, BROKERS: nodes.map(urlOf).join(), ...env });
   await until(async () => backend.exitCode !== null || (await fetch(`http://127.0.0.1:${BACKEND_PORT}/`)).ok);
   if (backend.exitCode !== null) throw new Error(readFileSync('run/backend.log', 'utf8'));
 }

@@ -29,10 +29,10 @@ function collect(reader) {
   return got;
 }
 
-// Node 20 without its flag.
+// A runtime without WebSocket.
 const { WebSocket } = globalThis;
 delete globalThis.WebSocket;
-await assert.rejects(new Millrace(url).send('odd', [{ value: '' }]), { name: 'NO_WEBSOCKET', message: /--experimental-websocket/ });
+await assert.rejects(new Millrace(url).send('odd', [{ value: '' }]), { name: 'NO_WEBSOCKET', message: /the option WebSocket/ });
 globalThis.WebSocket = WebSocket;
 
 // Exact numbers, bytes, headers.

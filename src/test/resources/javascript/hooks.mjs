@@ -1,8 +1,7 @@
 // The hooks that useTable takes from React, for one component. Importing this file makes it the package "react".
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 
-const resolver = `export const resolve = (name, context, next) => next(name === 'react' ? ${JSON.stringify(import.meta.url)} : name, context);`;
-register(`data:text/javascript,${encodeURIComponent(resolver)}`);
+registerHooks({ resolve: (name, context, next) => next(name === 'react' ? import.meta.url : name, context) });
 
 /** The component that is being rendered. */
 let current;

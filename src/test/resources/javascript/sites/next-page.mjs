@@ -6,7 +6,7 @@ import { writeAnswer } from './answer.mjs';
 import { PROXY_PORT, admin, run, say, startNode, until, urlOf } from './site.mjs';
 
 const site = `http://127.0.0.1:${PROXY_PORT}/`;
-run('next', 'node', ['--experimental-websocket', 'node_modules/next/dist/bin/next', 'start', '-H', '127.0.0.1', '-p', PROXY_PORT]);
+run('next', 'node', ['node_modules/next/dist/bin/next', 'start', '-H', '127.0.0.1', '-p', PROXY_PORT]);
 await startNode(1, [], 'open');
 for (const [topic, setting] of [['presence', 'presence.enable'], ['answers', 'key.history.enable'], ['bookings', 'key.index.enable']]) {
   await admin(`/v1/topics/${topic}`, { settings: { [setting]: true } });

@@ -266,7 +266,7 @@ export class Connection {
 
   async #connect() {
     if (!this.#WebSocket) {
-      return void this.end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
+      return void this.end(new MillraceError('NO_WEBSOCKET', 'this runtime has no WebSocket; load a polyfill, or pass a class as the option WebSocket'));
     }
     const isReused = this.#options.reuseTicket && this.#tickets?.isValid;
     try {
