@@ -30,7 +30,6 @@ for (let attempt = 0; ; attempt++) {
       onMessage(event);
     };
     socket.onclose = ended;
-    socket.onerror = ended; // Node may report a refused connection only in this way.
   });
   clearTimeout(silence);
   socket.onmessage = null;

@@ -237,7 +237,7 @@ for (const [call, message] of [
   await should(`refuse ${call}`, ({ client }) => assert.rejects(async () => Promise.race([call(client), turn()]), { name: 'TypeError', message }));
 }
 
-await should('give up a connection at its refusal, which Node reports without a close', async ({ client, refuse }) => {
+await should('give up a connection at an error without a close, as when a Content Security Policy blocks it', async ({ client, refuse }) => {
   const calls = states(client.latest('t', 'k'));
   refuse();
   await turn();

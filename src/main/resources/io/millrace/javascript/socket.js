@@ -59,7 +59,7 @@ export class NodeSocket {
       this.owner?.onOpen?.();
     };
     socket.onmessage = ({ data }) => this.#receive(parseExactly(data));
-    socket.onerror = () => this.end('cannot connect'); // Node reports a refused connection by this alone
+    socket.onerror = () => this.end('cannot connect'); // Chromium reports by this alone that a Content Security Policy has blocked it
     socket.onclose = ({ code, reason }) => this.end(reason || (this.welcome ? `closed with ${code}` : 'cannot connect'), { code });
   }
 
