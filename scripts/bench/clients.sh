@@ -66,7 +66,7 @@ if [[ $other = kafka ]]; then
   start_client millrace "${program[@]}" "$(IFS=, && echo "${pids[*]}")" "$bootstrap" "127.0.0.1:$(node_port 1 tcp)"
 else
   require_nats
-  [[ -d $work/node_modules ]] || npm install --silent --no-audit --ignore-scripts --prefix "$work" @nats-io/{nats-core,jetstream}@3.4.0
+  [[ -d $work/node_modules ]] || npm install --silent --no-audit --ignore-scripts --prefix "$work" @nats-io/{nats-core,jetstream}@3.5.0
   program=(node --no-warnings "$root/scripts/bench/browsers/clients.mjs")
   start_nats
   start_client nats "${program[@]}" nats "ws://127.0.0.1:$NATS_WEBSOCKET_PORT" "${pids[1]}" "$work"

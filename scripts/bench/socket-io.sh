@@ -26,7 +26,7 @@ kill_servers() { kill -KILL "${pids[@]}" 2>/dev/null || :; stop_brokers; }
 trap 'kill_servers; finish' EXIT
 command -v redis-server >/dev/null || install_or_fail redis-server redis-server
 [[ -d $work/node_modules ]] || npm install --silent --no-audit --ignore-scripts --prefix "$work" \
-  socket.io{,-client}@4.8.4 @socket.io/redis-streams-adapter@0.3.1 ioredis@5.9.2
+  socket.io{,-client}@4.8.4 @socket.io/redis-streams-adapter@0.3.1 ioredis@6.2.0
 ulimit -n "$(ulimit -Hn)"
 
 readonly REDIS_PORT=30010

@@ -53,7 +53,7 @@ in_java_module() {
 in_javascript() {
   npm pack --silent --pack-destination "$work" ./src/main/resources/io/millrace/javascript
   mkdir "$work/js" && cd "$work/js"
-  npm install --silent --no-fund --no-audit "$work"/millrace-*.tgz typescript@5
+  npm install --silent --no-fund --no-audit "$work"/millrace-*.tgz typescript@7
   # shellcheck disable=SC2154
   sed -n '/^```js$/,/^```$/{/^```/!p}' "$root/docs/build/http-api.md" | sed "s|'http://.*/millrace.js'|'millrace'|; s|127.0.0.1:8080|$http|; \$aexport {};" >app.mts
   npx tsc --strict --module nodenext --target es2022 app.mts

@@ -73,7 +73,7 @@ runs_in_commonjs() {
   mkdir "$scratch/commonjs"
   cd "$scratch/commonjs"
   echo '{"private":true}' >package.json
-  npm install "./$(npm pack "$root")" typescript@5 vue@3
+  npm install "./$(npm pack "$root")" typescript@7 vue@3
   block_of sh | bash -e
   block_of json >jest.config.json
   block_of js >jest.setup.js
@@ -88,7 +88,7 @@ compat_start
 cp -R scripts/full.d/programs/vite "$scratch/app"
 cd "$scratch/app"
 echo '{"private":true,"type":"module"}' >package.json
-npm install typescript@5 vite@6
+npm install typescript@7 vite@8
 check 'the commands of the guide run' prepares_as_the_guide_says
 try_package pack "./$(npm pack "$root")"
 check 'the programs of the guide run' runs_the_guide

@@ -20,14 +20,15 @@ export JAR=${JAR:-$root/target/millrace.jar} PORT=${PORT:-14700}
 install() {
   rm -rf node_modules/millrace package-lock.json ./*.tgz
   echo '{"private":true,"type":"module"}' >package.json
-  npm install "./$(npm pack "$root")" next@16.5.3 react@19.3.1 react-dom@19.3.1 @types/react@19.3.4 @types/node@20 typescript@5.9.3 publint@0.3 playwright-core@1.66.1
+  npm install "./$(npm pack "$root")" next@16.5.3 react@19.3.1 react-dom@19.3.1 @types/react@19.3.5 @types/node@26 typescript@7.1.2 publint@0.3 playwright-core@1.66.1
   npx --no -- publint run --strict ./*.tgz | tee publint.log
   grep -q 'All good' publint.log
 }
 
 build() {
   echo "export { Millrace } from 'millrace'; export { usePresence } from 'millrace/react';" >old.ts
-  npx --no -- tsc --noEmit --strict --skipLibCheck --target es2022 --module esnext --moduleResolution node10 old.ts
+  # TypeScript 7 has no such resolution.
+  npx --yes --package typescript@5.9.3 -- tsc --noEmit --strict --skipLibCheck --target es2022 --module esnext --moduleResolution node10 old.ts
   timeout 600 npx --no -- next build 2>&1 | tee build.log
   if grep -Ei 'warn|⚠' build.log | grep -v 'No build cache'; then return 1; fi
 }
