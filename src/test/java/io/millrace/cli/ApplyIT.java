@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.millrace.cli.common.ExitCode;
 import io.millrace.testing.LongRun;
 import io.millrace.testing.TestAccess;
@@ -73,7 +73,7 @@ class ApplyIT {
                 new Load(LoadSettings.builder().setSchema(new CoreSchema()).build())
                     .loadFromString(yaml));
     assertThat(
-            JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
+            SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                 .getSchema(Files.readString(Path.of("conf/cluster.schema.json")))
                 .validate(tree))
         .isEmpty();

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -19,8 +18,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 /** An OpenAPI description whose objects are closed, so that a member which it lacks is an error. */
 final class ApiDescription {
   static final ObjectMapper JSON = new ObjectMapper();
-  private static final JsonSchemaFactory SCHEMAS =
-      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
+  private static final SchemaRegistry SCHEMAS =
+      SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
   private final JsonNode root;
 
@@ -86,7 +85,7 @@ final class ApiDescription {
     ObjectNode whole = schema.deepCopy();
     whole.set("components", root.get("components"));
     return SCHEMAS.getSchema(whole).validate(value).stream()
-        .map(ValidationMessage::getMessage)
+        .map(fault -> fault.getInstanceLocation() + ": " + fault.getMessage())
         .toList();
   }
 

@@ -2,74 +2,67 @@ package io.millrace.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
-import com.networknt.schema.JsonNodePath;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaException;
-import com.networknt.schema.JsonValidator;
-import com.networknt.schema.Keyword;
+import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.ValidationContext;
-import com.networknt.schema.ValidationMessage;
-import java.util.Set;
+import com.networknt.schema.keyword.KeywordValidator;
+import com.networknt.schema.path.NodePath;
+import java.util.regex.Pattern;
 
 /**
  * A keyword of JSON Schema that refers to another schema, with a limit on how often this happens
  * for one value: schemas that refer to each other twice would take longer than anyone can wait.
  *
- * <p>Threading: as the keyword.
+ * <p>Threading: as the validator.
+ *
+ * @param isLaterDraft whether the keyword is of draft 2019-09 or later
  */
-record BoundedReference(Keyword keyword) implements Keyword {
+record BoundedReference(KeywordValidator validator, boolean isLaterDraft)
+    implements KeywordValidator {
+
+  /**
+   * How many references of the later drafts count as one step. They had no limit up to release
+   * 0.10.0, so theirs leaves room for the values that programs already write.
+   */
+  private static final int LATER_PER_STEP = 16;
+
+  /** The library has no type for this failure. */
+  private static final Pattern NO_SCHEMA =
+      Pattern.compile("Schema at .* must be object( or boolean)? but was [A-Z]+");
 
   /** The validation of one value. */
   static final class Steps extends ExecutionContext {
     private long left;
 
     Steps(long max) {
-      this.left = max;
+      this.left = max * LATER_PER_STEP;
     }
   }
 
-  private record Validator(JsonValidator validator) implements JsonValidator {
-    @Override
-    public Set<ValidationMessage> validate(
-        ExecutionContext context, JsonNode node, JsonNode rootNode, JsonNodePath location) {
-      if (context instanceof Steps steps && --steps.left < 0) {
-        throw new JsonSchemaException("the schema refers to its parts too often for this value");
+  @Override
+  public void validate(ExecutionContext context, JsonNode node, JsonNode root, NodePath location) {
+    if (context instanceof Steps steps) {
+      steps.left -= isLaterDraft ? 1 : LATER_PER_STEP;
+      if (steps.left < 0) {
+        throw new SchemaException("the schema refers to its parts too often for this value");
       }
-      return validator.validate(context, node, rootNode, location);
     }
-
-    @Override
-    public SchemaLocation getSchemaLocation() {
-      return validator.getSchemaLocation();
-    }
-
-    @Override
-    public JsonNodePath getEvaluationPath() {
-      return validator.getEvaluationPath();
-    }
-
-    @Override
-    public String getKeyword() {
-      return validator.getKeyword();
+    try {
+      validator.validate(context, node, root, location);
+    } catch (SchemaException e) {
+      // A target that is no schema allows every value, in another document as in the schema's own.
+      if (!NO_SCHEMA.matcher(String.valueOf(e.getMessage())).matches()) {
+        throw e;
+      }
     }
   }
 
   @Override
-  public String getValue() {
-    return keyword.getValue();
+  public SchemaLocation getSchemaLocation() {
+    return validator.getSchemaLocation();
   }
 
   @Override
-  public JsonValidator newValidator(
-      SchemaLocation schemaLocation,
-      JsonNodePath evaluationPath,
-      JsonNode schemaNode,
-      JsonSchema parentSchema,
-      ValidationContext validationContext)
-      throws Exception {
-    return new Validator(
-        keyword.newValidator(
-            schemaLocation, evaluationPath, schemaNode, parentSchema, validationContext));
+  public String getKeyword() {
+    return validator.getKeyword();
   }
 }

@@ -2,18 +2,21 @@ package io.millrace.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.AbsoluteIri;
-import com.networknt.schema.JsonMetaSchema;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaException;
-import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.Error;
 import com.networknt.schema.OutputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SchemaValidatorsConfig;
-import com.networknt.schema.SpecVersion.VersionFlag;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
+import com.networknt.schema.path.NodePath;
 import com.networknt.schema.regex.RegularExpression;
 import com.networknt.schema.resource.InputStreamSource;
+import com.networknt.schema.resource.SchemaLoader;
 import java.io.ByteArrayInputStream;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +24,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,70 +38,85 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonSchemaValidator {
   private static final String BUNDLED = "classpath:draft";
-  private static final Set<String> REFERENCES = Set.of("$ref", "$dynamicRef", "$recursiveRef");
 
   /** How often a value may lead from one part of its schema to another, and more for each byte. */
   private static final int MIN_STEPS = 1_000;
 
   private static final int BYTES_PER_STEP = 4;
 
-  private static final SchemaValidatorsConfig CONFIG =
-      SchemaValidatorsConfig.builder()
+  private static final SchemaRegistryConfig CONFIG =
+      SchemaRegistryConfig.builder()
           .regularExpressionFactory(JsonSchemaValidator::pattern)
           .failFast(true)
           // The drafts allow an $id that stays relative, for lack of an absolute one around it.
           .schemaIdValidator((id, isRoot, location, resolved, context) -> true)
           // Else in the language of the machine.
           .locale(Locale.ROOT)
-          // Else a small schema whose parts refer to each other often fills the memory.
-          .preloadJsonSchema(false)
+          // References are followed only for a value, which limits how often.
+          .preloadSchema(false)
           .cacheRefs(false)
           .build();
 
-  private static final List<JsonMetaSchema> DRAFTS =
+  private static final Map<String, Dialect> DRAFTS =
       Stream.of(
-              JsonMetaSchema.getV4(),
-              JsonMetaSchema.getV6(),
-              JsonMetaSchema.getV7(),
-              JsonMetaSchema.getV201909(),
-              JsonMetaSchema.getV202012())
-          .map(JsonSchemaValidator::withBoundedReferences)
-          .toList();
+              Dialects.getDraft4(),
+              Dialects.getDraft6(),
+              Dialects.getDraft7(),
+              Dialects.getDraft201909(),
+              Dialects.getDraft202012())
+          .collect(Collectors.toUnmodifiableMap(Dialect::getId, JsonSchemaKeyword::adaptAll));
 
   /** For a {@code $schema} that names no draft, as in Confluent's registry. */
-  private static final JsonMetaSchema DEFAULT_DRAFT = withBoundedReferences(JsonMetaSchema.getV7());
+  private static final Dialect DEFAULT_DRAFT =
+      Objects.requireNonNull(DRAFTS.get(Dialects.getDraft7().getId()));
 
-  private static final Map<String, JsonSchema> SCHEMAS_OF_DRAFTS = schemasOfDrafts();
+  private static final Map<String, Schema> SCHEMAS_OF_DRAFTS = schemasOfDrafts();
 
-  private final JsonSchema schema;
+  private final Schema schema;
+
+  /**
+   * Loads the drafts and the references of a schema. The library's own loader would read any file
+   * of the class path before it asks those that are added to it.
+   */
+  private static final class Loader extends SchemaLoader {
+    private final @Nullable JsonSchemaDocuments documents;
+
+    Loader(@Nullable JsonSchemaDocuments documents) {
+      super(List.of(), List.of());
+      this.documents = documents;
+    }
+
+    @Override
+    public InputStreamSource getSchemaResource(AbsoluteIri iri) {
+      AbsoluteIri place = Objects.requireNonNullElse(resolveMetaSchemaId(iri), iri);
+      String uri = place.toString();
+      if (uri.startsWith(BUNDLED) && !uri.contains("..")) {
+        return getClasspathResource(place);
+      }
+      JsonNode found = documents == null ? null : documents.find(uri);
+      if (found == null) {
+        throw new SchemaException(uri + " is not among the references of the schema");
+      }
+      return () -> new ByteArrayInputStream(found.toString().getBytes(StandardCharsets.UTF_8));
+    }
+  }
 
   /**
    * @throws InvalidSchemaException if no value could be checked with the schema
    */
   JsonSchemaValidator(JsonSchemaDocuments documents) throws InvalidSchemaException {
     try {
-      this.schema = factory(documents).getSchema(documents.root(), CONFIG);
+      this.schema = JsonSchemaKeyword.rootOf(documents.root(), registry(documents));
     } catch (RuntimeException | StackOverflowError e) {
-      throw new InvalidSchemaException("the schema cannot check values: " + e.getMessage(), e);
+      throw new InvalidSchemaException("the schema cannot check values: " + reason(e), e);
     }
   }
 
-  private static JsonMetaSchema withBoundedReferences(JsonMetaSchema draft) {
-    return JsonMetaSchema.builder(draft)
-        .keywords(
-            keywords ->
-                keywords.replaceAll(
-                    (name, keyword) ->
-                        REFERENCES.contains(name) ? new BoundedReference(keyword) : keyword))
-        .build();
-  }
-
-  private static Map<String, JsonSchema> schemasOfDrafts() {
-    Map<String, JsonSchema> schemas = new HashMap<>();
-    JsonSchemaFactory factory = factory(null);
-    for (VersionFlag draft : VersionFlag.values()) {
-      schemas.put(
-          plain(draft.getId()), factory.getSchema(SchemaLocation.of(draft.getId()), CONFIG));
+  private static Map<String, Schema> schemasOfDrafts() {
+    Map<String, Schema> schemas = new HashMap<>();
+    SchemaRegistry registry = registry(null);
+    for (String draft : DRAFTS.keySet()) {
+      schemas.put(plain(draft), registry.getSchema(SchemaLocation.of(draft)));
     }
     return schemas;
   }
@@ -109,28 +126,14 @@ final class JsonSchemaValidator {
     return uri.replaceFirst("^https?:", "").replaceFirst("#$", "");
   }
 
-  private static JsonSchemaFactory factory(@Nullable JsonSchemaDocuments documents) {
-    return JsonSchemaFactory.getInstance(
-        VersionFlag.V7,
-        builder ->
-            builder
-                .metaSchemas(DRAFTS)
-                .metaSchemaFactory((iri, factory, config) -> DEFAULT_DRAFT)
-                .schemaLoaders(loaders -> loaders.add(iri -> find(iri, documents))));
-  }
-
-  private static @Nullable InputStreamSource find(
-      AbsoluteIri iri, @Nullable JsonSchemaDocuments documents) {
-    String uri = iri.toString();
-    if (uri.startsWith(BUNDLED) && !uri.contains("..")) {
-      // The next loader has the drafts.
-      return null;
-    }
-    JsonNode found = documents == null ? null : documents.find(uri);
-    if (found == null) {
-      throw new JsonSchemaException(uri + " is not among the references of the schema");
-    }
-    return () -> new ByteArrayInputStream(found.toString().getBytes(StandardCharsets.UTF_8));
+  private static SchemaRegistry registry(@Nullable JsonSchemaDocuments documents) {
+    return SchemaRegistry.builder()
+        .schemaRegistryConfig(CONFIG)
+        .defaultDialectId(DEFAULT_DRAFT.getId())
+        // The library's own would load what an unknown $schema names.
+        .dialectRegistry((id, _) -> DRAFTS.getOrDefault(id, DEFAULT_DRAFT))
+        .schemaLoader(new Loader(documents))
+        .build();
   }
 
   private static RegularExpression pattern(String regex) {
@@ -139,7 +142,7 @@ final class JsonSchemaValidator {
         pattern
             .orElseThrow(
                 () ->
-                    new JsonSchemaException(
+                    new SchemaException(
                         "the pattern " + regex + " needs backtracking, or is too large or invalid"))
             .test(text);
   }
@@ -156,11 +159,11 @@ final class JsonSchemaValidator {
 
   static void requireValidSchema(JsonNode schema) throws InvalidSchemaException {
     String named = schema.path("$schema").asText();
-    JsonSchema draft =
+    Schema draft =
         Objects.requireNonNull(
             SCHEMAS_OF_DRAFTS.get(
-                plain(isDraft(named) ? named.replaceFirst("#.*", "") : DEFAULT_DRAFT.getIri())));
-    Set<ValidationMessage> faults = draft.validate(schema);
+                plain(isDraft(named) ? named.replaceFirst("#.*", "") : DEFAULT_DRAFT.getId())));
+    List<Error> faults = draft.validate(schema);
     if (!faults.isEmpty()) {
       throw new InvalidSchemaException("the schema is not valid: " + text(faults));
     }
@@ -172,7 +175,7 @@ final class JsonSchemaValidator {
    * @param sizeBytes of the value
    */
   void requireValid(JsonNode value, int sizeBytes) throws InvalidValueException {
-    Set<ValidationMessage> faults;
+    List<Error> faults;
     try {
       BoundedReference.Steps steps =
           new BoundedReference.Steps(MIN_STEPS + sizeBytes / BYTES_PER_STEP);
@@ -180,27 +183,55 @@ final class JsonSchemaValidator {
       faults = schema.validate(steps, value, OutputFormat.DEFAULT);
     } catch (RuntimeException | StackOverflowError e) {
       // The library loads the target of a $ref only now, and has no common type for its faults.
-      throw new InvalidValueException("cannot be checked: " + e.getMessage());
+      throw new InvalidValueException("cannot be checked: " + reason(e));
     }
     if (!faults.isEmpty()) {
       String problem = "is not as the schema says: ";
       throw new InvalidValueException(
-          problem + text(faults), problem + keywordOf(faults.iterator().next()));
+          problem + text(faults), problem + keywordOf(faults.getFirst()));
     }
   }
 
   /** The keyword of the schema that a value fails. A fault's own text has names from the value. */
-  private static String keywordOf(ValidationMessage fault) {
+  private static String keywordOf(Error fault) {
     JsonNode keyword = fault.getSchemaNode();
     return fault.getSchemaLocation().getFragment()
         + (keyword == null ? "" : " is " + JsonValues.shown(keyword));
   }
 
-  private static String text(Set<ValidationMessage> faults) {
+  private static String text(List<Error> faults) {
     return faults.stream()
-        .map(ValidationMessage::getMessage)
+        .map(JsonSchemaValidator::withPlace)
         // The place is empty for the whole value.
         .map(text -> text.startsWith(": ") ? text.substring(2) : text)
         .collect(Collectors.joining("; "));
+  }
+
+  private static @Nullable String reason(Throwable failure) {
+    return failure instanceof SchemaException known && known.getError() != null
+        ? withPlace(known.getError())
+        : failure.getMessage();
+  }
+
+  private static String withPlace(Error fault) {
+    String text =
+        switch (fault.getMessageKey()) {
+          // The library leaves out which "not" it is, and writes 100 as 1E+2.
+          case "not" ->
+              message("not", "\"" + fault.getEvaluationPath() + "\" : " + fault.getSchemaNode());
+          case "multipleOf" ->
+              message("multipleOf", new BigDecimal(fault.getArguments()[0].toString()));
+          case null, default -> fault.getMessage();
+        };
+    // A fault of the schema itself may have no place in a value.
+    NodePath place = fault.getInstanceLocation();
+    if (place == null && fault.getSchemaLocation() != null) {
+      place = fault.getSchemaLocation().getFragment();
+    }
+    return Objects.toString(place, "") + ": " + text;
+  }
+
+  private static String message(String key, Object argument) {
+    return CONFIG.getMessageSource().getMessage(key, CONFIG.getLocale(), argument);
   }
 }

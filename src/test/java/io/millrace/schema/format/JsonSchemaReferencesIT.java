@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A server that must see no request, whatever a schema refers to. */
 class JsonSchemaReferencesIT {
@@ -45,6 +48,26 @@ class JsonSchemaReferencesIT {
     // when // then
     assertThatThrownBy(() -> stored.fromJson(json("{}"), MAX_BYTES))
         .hasMessageContaining("not among the references");
+  }
+
+  @Test
+  void shouldReadNoFileHoweverItIsNamed(@TempDir Path folder) throws Exception {
+    // given: files that would allow the value
+    String resource = "io/millrace/javascript/package.json";
+    Path file = Files.writeString(folder.resolve("s.json"), "{}");
+    for (String uri :
+        List.of(
+            file.toUri().toString(),
+            "resource:" + resource,
+            "classpath:/" + resource,
+            "classpath:draft/../" + resource)) {
+      String text = "{\"$ref\":\"" + uri + "\"}";
+      ParsedSchema stored = SchemaFormat.JSON.parse(new SchemaSource(text, List.of(), true));
+
+      // when // then
+      assertThatThrownBy(() -> stored.fromJson(json("{}"), MAX_BYTES), uri)
+          .hasMessageContaining("not among the references");
+    }
   }
 
   private static JsonValue json(String text) {
