@@ -19,10 +19,7 @@ import java.util.regex.Pattern;
 record BoundedReference(KeywordValidator validator, boolean isLaterDraft)
     implements KeywordValidator {
 
-  /**
-   * How many references of the later drafts count as one step. They had no limit up to release
-   * 0.10.0, so theirs leaves room for the values that programs already write.
-   */
+  /** The references of the later drafts that count as one step. */
   private static final int LATER_PER_STEP = 16;
 
   /** The library has no type for this failure. */

@@ -15,6 +15,7 @@ import com.networknt.schema.path.NodePath;
 import com.networknt.schema.regex.RegularExpression;
 import com.networknt.schema.resource.InputStreamSource;
 import com.networknt.schema.resource.SchemaLoader;
+import com.networknt.schema.serialization.JsonMapperFactory;
 import java.io.ByteArrayInputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -133,6 +134,8 @@ final class JsonSchemaValidator {
         // The library's own would load what an unknown $schema names.
         .dialectRegistry((id, _) -> DRAFTS.getOrDefault(id, DEFAULT_DRAFT))
         .schemaLoader(new Loader(documents))
+        // The library takes a reference whose name ends in .yaml for YAML.
+        .nodeReader(reader -> reader.yamlMapper(JsonMapperFactory.getInstance()))
         .build();
   }
 
