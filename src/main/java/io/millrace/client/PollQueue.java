@@ -6,7 +6,6 @@ import io.millrace.model.StreamException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -228,7 +227,7 @@ final class PollQueue<T> {
   private List<T> take(int maxRecords) {
     if (woken) {
       woken = false;
-      return List.of();
+      return new ArrayList<>();
     }
     Throwable cause = failure;
     if (records.isEmpty() && cause != null) {
@@ -251,6 +250,6 @@ final class PollQueue<T> {
     }
     waitingAmount = waitingAmount.plus(-taken.size(), -bytes);
     recordsBeforeDeferred -= deferred == null ? 0 : taken.size();
-    return Collections.unmodifiableList(taken);
+    return taken;
   }
 }

@@ -10,7 +10,6 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -136,9 +135,9 @@ final class LoopbackName {
             each.inetAddresses().forEach(own::add);
           }
         }
-        return Collections.unmodifiableList(own);
+        return own;
       } catch (SocketException e) {
-        return List.of(); // The routes may still tell the address.
+        return new ArrayList<>(); // The routes may still tell the address.
       }
     }
 

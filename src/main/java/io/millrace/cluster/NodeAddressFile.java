@@ -8,7 +8,6 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -36,7 +35,7 @@ final class NodeAddressFile {
   /** The addresses; empty if there are none that can be read. */
   Map<NodeId, HostPort> read() {
     if (!Files.exists(file)) {
-      return Map.of();
+      return new HashMap<>();
     }
     Map<NodeId, HostPort> addresses = new HashMap<>();
     try {
@@ -46,10 +45,10 @@ final class NodeAddressFile {
         addresses.put(
             new NodeId(Integer.parseInt(node)), HostPort.parse(NAME, lines.getProperty(node)));
       }
-      return Collections.unmodifiableMap(addresses);
+      return addresses;
     } catch (IOException | IllegalArgumentException | StreamException e) {
       LOG.warn("ignoring {}, which cannot be read: {}", file, e.toString());
-      return Map.of();
+      return new HashMap<>();
     }
   }
 

@@ -7,7 +7,6 @@ import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -119,7 +118,7 @@ final class StateChangeLog {
 
   private List<String> changes(PartitionImage before, PartitionImage now) {
     if (before.equals(now)) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<String> changes = new ArrayList<>();
     if (!before.leader().equals(now.leader()) || losesRecords(before, now)) {
@@ -141,7 +140,7 @@ final class StateChangeLog {
         .forEach(node -> changes.add("replica is being added: nodeId=" + node));
     without(before.replicas(), now.replicas())
         .forEach(node -> changes.add("replica is removed: nodeId=" + node));
-    return Collections.unmodifiableList(changes);
+    return changes;
   }
 
   private static boolean losesRecords(PartitionImage before, PartitionImage now) {

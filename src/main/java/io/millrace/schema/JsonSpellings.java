@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -43,12 +42,12 @@ public final class JsonSpellings {
             StandardCharsets.UTF_8.newDecoder().decode(json.duplicate()).toString())) {
       JsonToken first = parser.nextToken();
       if (first == null || !first.isStructStart()) {
-        return List.of();
+        return new ArrayList<>();
       }
       Part whole = read(parser, "");
       String sorted = whole.spell(0);
       if (parser.nextToken() != null || !StandardCharsets.UTF_8.newEncoder().canEncode(sorted)) {
-        return List.of();
+        return new ArrayList<>();
       }
       List<ByteBuffer> all = new ArrayList<>(List.of(bytes(sorted)));
       if (whole.orders() <= MAX_SPELLINGS && all.get(0).remaining() <= MAX_REORDERED_BYTES) {
@@ -56,9 +55,9 @@ public final class JsonSpellings {
           all.add(bytes(whole.spell(order)));
         }
       }
-      return Collections.unmodifiableList(all);
+      return all;
     } catch (IOException notJson) {
-      return List.of();
+      return new ArrayList<>();
     }
   }
 

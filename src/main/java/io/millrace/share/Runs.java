@@ -6,7 +6,6 @@ import io.millrace.model.share.Run;
 import io.millrace.model.share.SharePage;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -138,7 +137,7 @@ final class Runs {
   List<Run> find(@Nullable RecordState state, long first, long last, long maxRecords) {
     TreeMap<Long, Page> index = state == null ? pages : byState.get(state.id());
     if (index.isEmpty() || first > last) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Run> found = new ArrayList<>();
     long left = maxRecords;
@@ -158,7 +157,7 @@ final class Runs {
         }
       }
     }
-    return Collections.unmodifiableList(found);
+    return found;
   }
 
   /**

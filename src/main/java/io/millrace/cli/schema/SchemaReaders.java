@@ -11,7 +11,6 @@ import io.millrace.schema.format.SchemaWarnings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,7 @@ final class SchemaReaders {
       written = schemas.parsed("in the file", schema);
     } catch (StreamException e) {
       // Whoever asks has been told already why it is not valid.
-      return List.of();
+      return new ArrayList<>();
     }
     List<String> lines = new ArrayList<>();
     for (Object version : versions) {
@@ -63,7 +62,7 @@ final class SchemaReaders {
                 .formatted(version, String.join("; ", problems)));
       }
     }
-    return Collections.unmodifiableList(lines);
+    return lines;
   }
 
   /**

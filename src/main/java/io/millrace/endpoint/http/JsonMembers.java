@@ -7,7 +7,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,14 +139,14 @@ final class JsonMembers {
   Map<String, String> texts(String name) {
     Object value = take(name);
     if (value == null) {
-      return Map.of();
+      return new HashMap<>();
     }
     if (!(value instanceof Map<?, ?> entries)) {
       throw mistyped(name, "an object of strings");
     }
     Map<String, String> texts = new HashMap<>();
     entries.forEach((key, text) -> texts.put(String.valueOf(key), setting(name, text)));
-    return Collections.unmodifiableMap(texts);
+    return texts;
   }
 
   /**

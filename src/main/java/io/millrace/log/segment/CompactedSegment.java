@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -36,7 +35,7 @@ public record CompactedSegment(long baseOffset, long nextOffset, int sizeBytes, 
   static List<LogSurvey.Gap> findOlderCopies(
       Disk disk, Path directory, PartitionFiles files, boolean trustsSizes) throws IOException {
     if (!files.names().contains(CompactionCheckpoint.FILE_NAME)) {
-      return List.of();
+      return new ArrayList<>();
     }
     NavigableSet<Long> logs = new TreeSet<>(files.logs());
     files.swapRanges().forEach(range -> logs.removeIf(base -> base >= range[0] && base < range[1]));
@@ -57,7 +56,7 @@ public record CompactedSegment(long baseOffset, long nextOffset, int sizeBytes, 
                     .formatted(path, found, left.records)));
       }
     }
-    return Collections.unmodifiableList(older);
+    return older;
   }
 
   /** Counts across files, since the older copy of a merged segment is several. */

@@ -17,7 +17,6 @@ import io.millrace.model.status.LogDescription;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -478,7 +477,7 @@ public final class SegmentedLog implements PartitionLog {
    */
   public List<SegmentSnapshot> snapshots(long offset, int earlier, int later) {
     if (closed || truncation.isRunning() || state.health().failure().isPresent()) {
-      return List.of();
+      return new ArrayList<>();
     }
     int truncations = state.truncations();
     BooleanSupplier isUnchanged =
@@ -495,7 +494,7 @@ public final class SegmentedLog implements PartitionLog {
               truncations,
               isUnchanged));
     }
-    return Collections.unmodifiableList(snapshots);
+    return snapshots;
   }
 
   /** The present segments, oldest first. */

@@ -3,7 +3,6 @@ package io.millrace.model.image;
 import io.millrace.model.ChildPartition;
 import io.millrace.model.OffsetResult;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntToLongFunction;
@@ -149,12 +148,12 @@ public record TopicSplits(List<Split> all) {
   public List<Boundary> ancestorsOf(int partition) {
     Split origin = originOf(partition).orElse(null);
     if (origin == null) {
-      return List.of();
+      return new ArrayList<>();
     }
     Boundary parent = origin.boundaries().get(partition - origin.parents());
     List<Boundary> ancestors = new ArrayList<>(List.of(parent));
     ancestors.addAll(ancestorsOf(parent.partition()));
-    return Collections.unmodifiableList(ancestors);
+    return ancestors;
   }
 
   /** The finished splits, as {@code offset:epoch,offset:epoch;...}. */

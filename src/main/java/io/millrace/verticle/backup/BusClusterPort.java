@@ -43,7 +43,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +125,7 @@ final class BusClusterPort implements ClusterPort {
     String action = "read the groups' offsets";
     List<Integer> epochs = coordinatorEpochs();
     if (epochs.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     Map<Integer, Listed> probes = new HashMap<>();
     for (int id = 0; probes.size() < epochs.size(); id++) {
@@ -145,7 +144,7 @@ final class BusClusterPort implements ClusterPort {
     for (Position position : positionsOf(action, groups)) {
       positions.add(position.queue().isPresent() ? withPages(position) : position);
     }
-    return Collections.unmodifiableList(positions);
+    return positions;
   }
 
   private Position withPages(Position position) throws IOException {

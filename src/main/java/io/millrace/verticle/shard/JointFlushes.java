@@ -5,7 +5,6 @@ import io.millrace.log.LogTask;
 import io.millrace.log.Workers;
 import io.millrace.partition.Partition;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +70,7 @@ final class JointFlushes {
   /** Begins the next group if it can, and returns the partitions that must be flushed alone. */
   List<HostedPartition> start(Starter starter) {
     if (running > 0 || waiting.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     boolean isLone = waiting.size() + runningOnNode.get() == 1;
     long roomBytes = isLone ? GROUP_BYTES : Math.min(GROUP_BYTES, journal.roomBytes());
@@ -100,7 +99,7 @@ final class JointFlushes {
     if (!isLone) {
       journal.maintenance().ifPresent(this::maintain);
     }
-    return Collections.unmodifiableList(others);
+    return others;
   }
 
   /** After {@link #start}, removes a partition for which it had no room; null if there is none. */

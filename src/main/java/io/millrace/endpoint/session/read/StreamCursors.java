@@ -10,7 +10,6 @@ import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.StreamPartition;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -125,7 +124,7 @@ public final class StreamCursors extends FoldableCursors {
   /** The entries that the token of a table has besides its positions; empty for other streams. */
   List<Position> tableEntries() {
     if (table == null) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Position> entries = new ArrayList<>();
     entries.add(new Position("", table.topicId().toString(), table.partition(), 0L, -1));
@@ -138,7 +137,7 @@ public final class StreamCursors extends FoldableCursors {
                 cursor.topic().value(), name.topicId().toString(), name.partition(), end, -1));
       }
     }
-    return Collections.unmodifiableList(entries);
+    return entries;
   }
 
   ResumeToken resumeToken(String clusterId) {
