@@ -18,6 +18,10 @@ class LauncherIT {
   @TempDir private Path home;
 
   private String errorsOf(String... words) throws Exception {
+    return errorsOf(0, words);
+  }
+
+  private String errorsOf(int exitCode, String... words) throws Exception {
     List<String> command =
         new ArrayList<>(List.of("bash", home.resolve("bin/millrace").toString()));
     command.addAll(List.of(words));
@@ -26,7 +30,7 @@ class LauncherIT {
     builder.environment().remove("MILLRACE_JAR");
     Process launcher = builder.start();
     String errors = new String(launcher.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(launcher.waitFor()).as(errors).isZero();
+    assertThat(launcher.waitFor()).as(errors).isEqualTo(exitCode);
     return errors;
   }
 
@@ -86,7 +90,7 @@ class LauncherIT {
     Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
 
     // when
-    String errors = errorsOf("serve");
+    String errors = errorsOf(isRefused ? 1 : 0, "serve");
 
     // then
     assertThat(errors.contains("is older than Java 25")).as(errors).isEqualTo(isRefused);
