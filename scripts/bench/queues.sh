@@ -22,7 +22,7 @@ PATH=$PATH:/usr/sbin # Where Debian has it.
 [[ $systems != *nats* ]] || command -v nats-server >/dev/null || install_or_fail nats-server nats-server
 # shellcheck source=scripts/bench/measure.sh
 source "$root/scripts/bench/measure.sh"
-maven_libraries "$work/jnats" io.nats:jnats:2.27.0
+maven_libraries "$work/jnats" io.nats:jnats:2.26.4
 libraries="$work/classes:$kafka_libraries/*:$work/jnats/*"
 javac -cp "$libraries" -d "$work/classes" "$root"/scripts/bench/queues/*.java
 
