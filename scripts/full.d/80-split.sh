@@ -25,7 +25,7 @@ source scripts/lib/released.sh
 readonly TOPIC=orders PROGRAMS=scripts/full.d/programs/split RUN=$NODES_DIR/run RELEASE=abc47a7
 readonly CLIENT=$PWD/src/main/resources/io/millrace/javascript/millrace.js
 # The session is long enough to hold a split open with a frozen node. Leaders move early, so that no split is blamed for their pause.
-SETTINGS=(broker.session.timeout.ms=15000 auto.leader.rebalance.delay.ms=1000 group.initial.rebalance.delay.ms=0
+SETTINGS=(broker.session.timeout.ms=25000 auto.leader.rebalance.delay.ms=1000 group.initial.rebalance.delay.ms=0
   offsets.topic.num.partitions=3 transaction.state.log.num.partitions=3)
 programs=()
 
@@ -127,7 +127,8 @@ split_with_kill() {
   # The frozen node cannot be examined, so the command needs --force. Without --from it would wait for that node twice.
   scripts/millrace topic split $TOPIC --from 4 --force -b "$(bootstrap "$controller")" >"$RUN/split.log" 2>&1 &
   command=$!
-  await_that 12 "node $frozen is frozen, and the split has begun" is_between_steps "$controller"
+  # The other nodes' groups wait for it too, so the examination takes its whole 12 s.
+  await_that 22 "node $frozen is frozen, and the split has begun" is_between_steps "$controller"
   sleep 0.5
   is_between_steps $killed || fail "node $killed does not find the split between its steps"
   kill_node $killed
