@@ -13,6 +13,7 @@ if [[ ! -e $root/ready ]]; then
   [[ $(id -u) -eq 0 ]] || { echo 'not run: the smoke test for Arm64 (needs root)' && exit 0; }
   work=$(mktemp -d "$root.XXXXXX")
   mmdebstrap --quiet --arch=arm64 --variant=extract --include=openjdk-25-jre-headless trixie "$work"
+  ln -s usr/lib "$work/lib"
   # Absolute links would lead out of the folder.
   find "$work/usr/lib/jvm" -type l -lname '/*' | while read -r link; do ln -sfn "$root$(readlink "$link")" "$link"; done
   # The emulator prefers the folder's paths to the machine's.
