@@ -122,6 +122,7 @@ split_with_kill() {
   killed=$((controller % 3 + 1))
   frozen=$((killed % 3 + 1))
   has_three_leaders || fail "not every node leads a parent: $(topic_shares 1 $TOPIC)"
+  sleep 2 # The longest pause that a split may cause. What began in the last one must not wait for the fault.
   mark fault 8
   signal_node $frozen STOP
   # The frozen node cannot be examined, so the command needs --force. Without --from it would wait for that node twice.
