@@ -16,7 +16,8 @@ if [[ ${1:-} != inside ]]; then
   read -ra flags <<<"${MAVEN_FLAGS:-}"
   mvn --batch-mode --quiet "${flags[@]}" -f "$SOURCES/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath \
     -Dmdep.outputFile="$WORK/classpath"
-  npm install --prefix "$WORK" --ignore-scripts --no-audit --no-fund --loglevel=error @testcontainers/kafka@12.2.0
+  # Version 12.2 of the module does not wait for a broker to start.
+  npm install --prefix "$WORK" --ignore-scripts --no-audit --no-fund --loglevel=error @testcontainers/kafka@11.14.0
   cp "$SOURCES/module.mjs" "$WORK"
   exec unshare --net bash scripts/full.d/89-testcontainers.sh inside
 fi
