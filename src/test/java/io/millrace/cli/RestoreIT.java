@@ -344,6 +344,7 @@ class RestoreIT {
                         System.currentTimeMillis() - round * 50_000L)));
         source.done("topic", "split", "grown", "--from", "1");
       }
+      source.done("topic", "create", "rooms", "--config", "presence.enable=true");
       assertThat(source.talk("cluster", "backup").exitCode()).isZero();
       source.done("topic", "create", "clicks", "--config", "remote.storage.enable=false");
       assertThat(source.talk("cluster", "backup").exitCode()).isEqualTo(1);

@@ -61,7 +61,9 @@ public final class BackupAdmin {
             .orElseThrow(
                 () ->
                     new StreamException(ErrorCode.LEADER_NOT_AVAILABLE, "there is no controller"));
-    Predicate<TopicImage> isUncovered = topic -> !isUploaded(topic);
+    // The rows of a presence topic end with their connections, so a restore needs none.
+    Predicate<TopicImage> isUncovered =
+        topic -> !isUploaded(topic) && !topic.settings().get(TopicSettings.PRESENCE_ENABLE);
     int uncovered = ClusterOutlines.count(image, access, isUncovered);
     List<String> visible =
         ClusterOutlines.names(access.topics(Operation.DESCRIBE).stream().filter(isUncovered))
