@@ -1,10 +1,14 @@
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -20,6 +24,27 @@ final class Spread {
       await(nodes + " nodes", () -> admin.describeCluster().nodes().get().size() == nodes);
       Load.create(bootstrap, topic, partitions, REPLICAS, List.of());
       await("a leader on each node", () -> leadersInSync(admin, topic).size() == nodes);
+      await("an answer of each leader", () -> leadersAnswer(admin, topic, partitions));
+    }
+  }
+
+  /**
+   * Whether the leaders have opened their partitions, which the metadata does not show. Kafka's
+   * producer can stall if a new partition refuses its first batch and takes the second.
+   */
+  private static boolean leadersAnswer(Admin admin, String topic, int partitions) throws Exception {
+    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+    for (int partition = 0; partition < partitions; partition++) {
+      ends.put(new TopicPartition(topic, partition), OffsetSpec.latest());
+    }
+    try {
+      admin.listOffsets(ends).all().get();
+      return true;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+        return false;
+      }
+      throw e;
     }
   }
 
