@@ -35,6 +35,9 @@ compat_fail() {
   exit 1
 }
 
+# has_node   whether there is a Node that the JavaScript client runs on
+has_node() { node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; }
+
 # compat_serve   starts the broker, again where it was if it was there before, and waits until it is ready
 compat_serve() {
   local deadline=$((SECONDS + 60)) port=${bootstrap:-:0}

@@ -65,7 +65,7 @@ compat_start
 scripts/millrace topic create flights notices -b "$tcp"
 check 'a Java program with the dependency writes and reads a record' in_java
 check 'a Java module writes and reads a record' in_java_module
-if node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; then
+if has_node; then
   check 'a TypeScript program with the package writes and reads a record' in_javascript
 else
   echo 'not run: the JavaScript client, which needs Node 26 or later'

@@ -8,7 +8,7 @@ export CLIENT=javascript-package
 # shellcheck source=scripts/compat/lib.sh
 source scripts/compat/lib.sh
 
-if ! node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; then
+if ! has_node; then
   echo 'not run: the JavaScript package, which needs Node 26 or later'
   exit 0
 fi

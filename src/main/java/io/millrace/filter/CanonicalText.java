@@ -38,7 +38,8 @@ final class CanonicalText {
       case Condition.Below below -> (below.isInclusive() ? "<=" : "<") + of(below.literal());
       case Condition.StartsWith startsWith -> "starts" + of(startsWith.prefix());
       case Condition.Like like -> "like" + quoted(like.pattern().source());
-      default -> condition instanceof Condition.HasElement has ? "has" + of(has.literal()) : "null";
+      case Condition.HasElement has -> "has" + of(has.literal());
+      default -> "null";
     };
   }
 

@@ -35,7 +35,8 @@ final class KeyBounds {
               .filter(Objects::nonNull)
               .reduce(KeyRanges::intersect)
               .orElse(null);
-      default -> condition instanceof Condition.Or or ? union(or.parts()) : null;
+      case Condition.Or or -> union(or.parts());
+      default -> null;
     };
   }
 

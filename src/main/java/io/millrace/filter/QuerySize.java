@@ -81,10 +81,8 @@ public record QuerySize(int ownBytes, int maxTerms) {
       case Condition.In in -> in.literals();
       case Condition.StartsWith start -> List.of(start.prefix());
       case Condition.Below below -> List.of(below.literal());
-      default ->
-          condition instanceof Condition.HasElement element
-              ? List.of(element.literal())
-              : List.of();
+      case Condition.HasElement element -> List.of(element.literal());
+      default -> List.of();
     };
   }
 }

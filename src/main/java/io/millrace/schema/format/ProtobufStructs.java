@@ -67,7 +67,8 @@ final class ProtobufStructs {
       case List<?> items -> items.stream().allMatch(item -> isWhole((Message) item));
       case Double number -> Double.isFinite(number) && !number.equals(-0.0);
       case EnumValueDescriptor nothing -> nothing.getNumber() == 0;
-      default -> !(content instanceof Message inner) || isWhole(inner);
+      case Message inner -> isWhole(inner);
+      default -> true;
     };
   }
 
