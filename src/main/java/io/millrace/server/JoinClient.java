@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -73,16 +74,28 @@ final class JoinClient {
 
   /** Asks the node with this key for its identity; empty if it does not answer. */
   Optional<NodeIdentity> hello(String key) {
+    return answerOf(
+        key,
+        () -> {
+          NodeIdentity identity =
+              request(
+                  loop -> new BusHelloClient(loop).ask(key, deadline()), "asking a node who it is");
+          node.learn(identity);
+          node.clusters().onAnswer(identity);
+          return identity;
+        });
+  }
+
+  /** Empty if the request fails. An interrupt is kept, so that the next pause ends the start. */
+  static Optional<NodeIdentity> answerOf(String key, Callable<NodeIdentity> request) {
     try {
-      NodeIdentity identity =
-          request(loop -> new BusHelloClient(loop).ask(key, deadline()), "asking a node who it is");
-      node.learn(identity);
-      node.clusters().onAnswer(identity);
-      return Optional.of(identity);
+      return Optional.of(request.call());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     } catch (Exception e) {
       LOG.debug("node={} does not say who it is: {}", key, e.getMessage());
-      return Optional.empty();
     }
+    return Optional.empty();
   }
 
   /** Asks all nodes that have a route for their identity, until their answers are enough. */

@@ -34,4 +34,19 @@ class JoinClientTest {
   void shouldAskARunningClusterAtOnce() {
     assertThat(JoinClient.candidates(knowing(Set.of(VOTER)), true)).containsExactly(VOTER, ASKED);
   }
+
+  @Test
+  void shouldKeepAnInterruptThatArrivesDuringARequest() {
+    // when
+    Optional<NodeIdentity> answer =
+        JoinClient.answerOf(
+            "d-1",
+            () -> {
+              throw new InterruptedException();
+            });
+
+    // then
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(answer).isEmpty();
+  }
 }
