@@ -9,6 +9,7 @@ import io.millrace.testing.Http;
 import io.millrace.testing.Seeds;
 import io.millrace.testing.TestNodes;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -99,34 +100,34 @@ class PowerCutIT {
   @Test
   void shouldReplayTheWriteAheadLogOfTheLastRelease() throws Exception {
     assumeTrue(!RELEASED_JAR.isEmpty(), "needs the jar of the last release");
-    TestNodes plan = new TestNodes(folder, NODES, node -> SETTINGS);
+    // Each cut needs new nodes, since that release cannot open what this build has upgraded.
+    for (int cuts = 0; !replaysLastRelease(folder.resolve("cut-" + cuts)); cuts++) {
+      assertThat(cuts).as("cuts that took nothing from the segments").isLessThan(SPARE_CUTS);
+    }
+  }
+
+  /** Requires that no record is lost; returns whether the cut took any from the segments. */
+  private static boolean replaysLastRelease(Path folder) throws Exception {
+    TestNodes plan = new TestNodes(Files.createDirectory(folder), NODES, node -> SETTINGS);
     try (PoweredNodes nodes = new PoweredNodes(plan)) {
       // given
       assertThat(nodes.format()).isTrue();
       nodes.start(Path.of(RELEASED_JAR));
       Payments payments =
           Await.until(() -> new Payments(plan, "payments", JsonObject.of("flush.mode", "ack")));
-      boolean hasReplayed = false;
-      for (int cuts = 0; !hasReplayed; cuts++) {
-        assertThat(cuts).as("cuts that took nothing from the segments").isLessThan(SPARE_CUTS);
-        if (cuts > 0) {
-          nodes.kill(plan.ids());
-          nodes.start(Path.of(RELEASED_JAR));
-        }
-        // It creates the write-ahead log during the first of these.
-        for (int writes = 0; writes < 50; writes++) {
-          payments.write();
-        }
-
-        // when
-        nodes.cutPower(plan.ids());
-        long leftBytes = segmentBytes(plan.data(1));
-        nodes.start();
-
-        // then
-        payments.check();
-        hasReplayed = segmentBytes(plan.data(1)) > leftBytes;
+      // It creates the write-ahead log during the first of these.
+      for (int writes = 0; writes < 50; writes++) {
+        payments.write();
       }
+
+      // when
+      nodes.cutPower(plan.ids());
+      long leftBytes = segmentBytes(plan.data(1));
+      nodes.start();
+
+      // then
+      payments.check();
+      return segmentBytes(plan.data(1)) > leftBytes;
     }
   }
 
