@@ -101,7 +101,7 @@ class PowerCutIT {
   void shouldReplayTheWriteAheadLogOfTheLastRelease() throws Exception {
     assumeTrue(!RELEASED_JAR.isEmpty(), "needs the jar of the last release");
     // Each cut needs new nodes, since that release cannot open what this build has upgraded.
-    for (int cuts = 0; !replaysLastRelease(folder.resolve("cut-" + cuts)); cuts++) {
+    for (int cuts = 1; !replaysLastRelease(folder.resolve("cut-" + cuts)); cuts++) {
       assertThat(cuts).as("cuts that took nothing from the segments").isLessThan(SPARE_CUTS);
     }
   }
