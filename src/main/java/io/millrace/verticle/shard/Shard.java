@@ -8,9 +8,6 @@ import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ServerSettings;
-import io.millrace.model.transaction.TransactionPartition;
-import io.millrace.model.transaction.TransactionRequest;
-import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.partition.TransactionVerifier;
 import io.millrace.share.SharePeers;
@@ -93,7 +90,9 @@ final class Shard {
     this.outbox = outbox;
     this.time = environment.time();
     this.flushes = flushScheduler(environment, tasks);
-    this.partitions = new ShardPartitions(environment, tasks, peers, verifier(transactions));
+    TransactionVerifier verifier =
+        new JointVerifications(transactions, afterOthers, this::imageVersion, time);
+    this.partitions = new ShardPartitions(environment, tasks, peers, verifier);
     ShardMaintenance upkeep = new ShardMaintenance(environment, tasks, flushes);
     KeyIndexScheduler keyIndexes = KeyIndexScheduler.of(environment, tasks, partitions, upkeep);
     LogChanges logChanges = new LogChanges(logs, flushes, upkeep);
@@ -169,21 +168,8 @@ final class Shard {
         environment.settings());
   }
 
-  /** By the new protocol, the first batch of a transaction adds the partition to it. */
-  private TransactionVerifier verifier(TransactionCoordinators coordinators) {
-    return (partition, batch, whenAnswered) -> {
-      String id = batch.transaction().transactionalId();
-      long nowNanos = time.monotonicNanos();
-      coordinators.ask(
-          batch.transaction().version() == TransactionVersion.V2
-              ? new TransactionRequest.AddPartitions(
-                  id,
-                  batch.producer(),
-                  List.of(new TransactionPartition(partition, partitions.imageVersion())))
-              : new TransactionRequest.VerifyPartition(id, batch.producer(), partition),
-          nowNanos + (batch.deadlineNanos() - nowNanos) / 2, // Its sender is to hear of a failure.
-          whenAnswered);
-    };
+  private long imageVersion() {
+    return partitions.imageVersion();
   }
 
   /**
