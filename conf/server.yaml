@@ -494,7 +494,7 @@
 # Cache of the newest records of all partitions, which are sent without a disk read and check; -1 for a quarter of the memory. [long, bytes, -1 or more]
 #log.hot.bytes: -1
 
-# Heap per processor (at most 8) for the newest small batches, which readers get without a file read; 0 for none. [int, bytes, 0 to 67108864]
+# Heap per processor (at most 8) for the newest small batches, which readers and the write-ahead log get without a file read; 0 for none. [int, bytes, 0 to 67108864]
 #log.tail.bytes: 1048576
 
 # Number of threads that read and check records outside the cache. [int, 1 to 256]

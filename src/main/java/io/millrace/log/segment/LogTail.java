@@ -5,14 +5,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The newest small batches of a log as copies in a {@link TailRing}, which spare its readers and
- * the journal a system call for each partition. Batches are copied only while somebody reads close
- * to the end.
+ * the journal a system call for each partition. Apart from the smallest, batches are copied only
+ * while somebody reads close to the end.
  *
  * <p>Threading: the log's owner thread.
  */
 final class LogTail {
   /** Larger batches are sent from the file without a copy. */
   private static final int SMALL_BYTES = 16 * 1024;
+
+  /** Up to this size, a copy costs far less than the journal's read of the file. */
+  private static final int ALWAYS_COPIED_BYTES = 2 * 1024;
 
   private static final int CLOSE_BYTES = 64 * 1024;
 
@@ -36,14 +39,14 @@ final class LogTail {
 
   /** Called with each batch that was written at this position of a segment. */
   void appended(Segment segment, int position, ByteBuffer batch) {
-    if (batch.remaining() > SMALL_BYTES || bytesSinceRead >= CLOSE_BYTES) {
+    if (batch.remaining() > (bytesSinceRead < CLOSE_BYTES ? SMALL_BYTES : ALWAYS_COPIED_BYTES)) {
       clear();
       return;
     }
     newest = ring.add(endsAt(segment, position) ? newest : TailRing.NONE, position, batch);
     copied = segment;
     copiedEnd = position + batch.remaining();
-    bytesSinceRead += batch.remaining();
+    bytesSinceRead = Math.min(CLOSE_BYTES, bytesSinceRead + batch.remaining());
   }
 
   /** Notes a read of a segment from this position on; null if it has to use the file. */

@@ -29,8 +29,8 @@ public final class LogSettings {
   public static final Setting<Integer> LOG_TAIL_BYTES =
       Setting.integer("log.tail.bytes", 1 << 20, 0, 64 << 20)
           .doc(
-              "Heap per processor (at most 8) for the newest small batches, which readers get"
-                  + " without a file read; 0 for none.");
+              "Heap per processor (at most 8) for the newest small batches, which readers and the"
+                  + " write-ahead log get without a file read; 0 for none.");
   public static final Setting<Integer> LOG_READ_THREADS =
       Setting.integer("log.read.threads", 4, 1, 256)
           .doc("Number of threads that read and check records outside the cache.");

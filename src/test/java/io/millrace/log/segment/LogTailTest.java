@@ -25,8 +25,8 @@ final class LogTailTest {
   @Test
   void shouldServeSmallBatchesFromMemoryWhileSomebodyReadsAtTheEnd() throws IOException {
     // when // then
-    assertThat(isServedFromMemory(100)).as("before the first read").isFalse();
-    assertThat(isServedFromMemory(100)).isTrue();
+    assertThat(isServedFromMemory(3_000)).as("before the first read").isFalse();
+    assertThat(isServedFromMemory(3_000)).isTrue();
     assertThat(isServedFromMemory(100, 16_000, 100)).isTrue();
     assertThat(isServedFromMemory(17_000)).as("a large batch").isFalse();
     assertThat(isServedFromMemory(100)).isTrue();
