@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  */
 public interface Journal {
   /** The largest tail that is worth being written twice. */
-  int MAX_TAIL_BYTES = 256 << 10;
+  int MAX_TAIL_BYTES = 64 << 10;
 
   /**
    * The whole batches at the end of a segment that are not durable yet; all before them is.

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread at a time; {@link #covers} from any thread.
  */
 final class UnsyncedSegments {
+  /** The bytes that go to the disk at once. Every awaited fsync of the node queues behind them. */
+  private static final int STEP_BYTES = 2 << 20;
+
   private final Disk disk;
   private final ParallelSyncs syncs;
   private final Map<Path, Segment> byPath = new ConcurrentHashMap<>();
@@ -44,6 +47,7 @@ final class UnsyncedSegments {
     private final Path path;
     private DiskFile writer;
     private volatile int end;
+    private long unsyncedBytes;
     private boolean wasClosed;
 
     Segment(PartitionId id, Tail tail) {
@@ -81,6 +85,7 @@ final class UnsyncedSegments {
       segment.wasClosed = true;
     }
     segment.end = tail.position() + tail.sizeBytes();
+    segment.unsyncedBytes += tail.sizeBytes();
     return isNew;
   }
 
@@ -105,8 +110,11 @@ final class UnsyncedSegments {
    */
   void sync(Entries entries) throws IOException {
     IOException worst = null;
-    for (IOException failure : syncs.run(unsynced, this::sync).values()) {
-      worst = worst == null || worst instanceof TransientDiskException ? failure : worst;
+    for (int from = 0, to; from < unsynced.size(); from = to) {
+      to = endOfStep(from);
+      for (IOException failure : syncs.run(unsynced.subList(from, to), this::sync).values()) {
+        worst = worst == null || worst instanceof TransientDiskException ? failure : worst;
+      }
     }
     if (worst != null) {
       throw worst;
@@ -122,6 +130,15 @@ final class UnsyncedSegments {
           entry -> compare(entry, closed.get(new Name(entry.partition(), entry.segment()))));
     }
     unsynced.clear();
+  }
+
+  private int endOfStep(int from) {
+    int to = from + 1;
+    long bytes = unsynced.get(from).unsyncedBytes;
+    while (to < unsynced.size() && (bytes += unsynced.get(to).unsyncedBytes) <= STEP_BYTES) {
+      to++;
+    }
+    return to;
   }
 
   private void sync(Segment segment) throws IOException {

@@ -25,9 +25,13 @@ import io.millrace.model.config.TopicSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,9 +81,9 @@ final class WriteJournalTest {
   @Test
   void shouldGrowInABurstAndShrinkAfterIt() throws IOException {
     // given
-    start(40, Runnable::run);
+    start(133, Runnable::run);
     for (int round = 0; round < 6; round++) {
-      write(200_000);
+      write(60_000);
     }
     assertThat(disk.bytes(FIRST_FILE).length).isGreaterThan(24 * MIB);
 
@@ -103,18 +107,69 @@ final class WriteJournalTest {
     disk.setSpace(new Disk.Space(4 * MIB, 4 * MIB));
     List<Runnable> handedOut = new ArrayList<>();
     start(
-        8,
+        14,
         task -> {
           handedOut.add(task);
           task.run();
         });
 
     // when
-    write(200_000);
+    write(60_000);
 
     // then
-    assertThat(handedOut).as("each file has room for one").hasSize(6);
+    assertThat(handedOut).as("each file has room for four").hasSize(6);
     assertThat(endsAfterAPowerLoss()).containsOnly(1L);
+  }
+
+  @Test
+  void shouldSyncAFewMegabytesOfSegmentsAtATime() throws Exception {
+    // given
+    BlockingQueue<Runnable> handedOut = new LinkedBlockingQueue<>();
+    start(80, handedOut::add);
+    write(60_000);
+    FutureTask<Boolean> release =
+        new FutureTask<>(
+            () -> {
+              data.purge(entry -> true);
+              return true;
+            });
+
+    // when
+    Thread.ofPlatform().daemon().start(release);
+
+    // then
+    for (int stepSize : List.of(34, 34, 12)) {
+      List<Runnable> step = new ArrayList<>();
+      while (step.size() < stepSize) {
+        step.add(handedOut.take());
+      }
+      step.subList(1, stepSize).forEach(Runnable::run);
+      assertThat(handedOut).as("while an fsync of the step is running").isEmpty();
+      step.getFirst().run();
+    }
+    release.get();
+    assertThat(endsAfterAPowerLoss()).hasSize(80).containsOnly(1L);
+  }
+
+  @Test
+  void shouldTakeSmallBatchesFromMemoryWithoutAReader() throws IOException {
+    // given
+    start(1, Runnable::run);
+    write(10);
+    SegmentedLog log = logs.getFirst();
+    int from = (int) log.sizeBytes();
+    log.append(Batches.sized(time.wallClockMs(), 1, 1_000), 0);
+    byte[] written = disk.bytes(SEGMENT);
+    disk.flipByte(SEGMENT, written.length - 1);
+
+    // when
+    Journal.Commit commit = journal.begin();
+    log.beginFlush(commit.sinkFor(idOf(0))).run();
+    commit.sync();
+
+    // then
+    assertThat(disk.bytes(FIRST_FILE))
+        .containsSequence(Arrays.copyOfRange(written, from, written.length));
   }
 
   @Test

@@ -116,13 +116,13 @@ final class JointFlushesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"12, 2000, true", "12, 1000, false", "1, 2000, false"})
+  @CsvSource({"48, 2000, true", "48, 1000, false", "4, 2000, false"})
   void shouldSyncTheSegmentsOfALargeGenerationAfterTwoSeconds(
       int writes, int ageMs, boolean isReleased) {
     // given
     growBothFiles();
     for (int i = 0; i < writes; i++) {
-      write(3, 250_000);
+      write(3, 62_500);
       finish();
     }
     events.clear();
@@ -138,7 +138,7 @@ final class JointFlushesTest {
 
   private void growBothFiles() {
     while (events.stream().filter("orders-0"::equals).count() < 2) {
-      write(3, 250_000);
+      write(3, 62_500);
       finish();
     }
   }
