@@ -22,8 +22,7 @@ class ClassCyclesTest {
           Map.entry("bus.request", 25),
           Map.entry("endpoint.session", 20),
           Map.entry("log.segment", 17),
-          Map.entry("partition", 26),
-          Map.entry("verticle.shard", 18));
+          Map.entry("partition", 26));
 
   private static final List<SortedSet<String>> CYCLES = ClassCycles.of(ImportedClasses.main());
 

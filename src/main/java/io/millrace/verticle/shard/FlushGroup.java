@@ -46,7 +46,7 @@ final class FlushGroup implements Workers {
   void start(Workers workers, LastStep last, Runnable whenEnded) {
     Consumer<List<Runnable>> report =
         outcomes -> {
-          outcomes.forEach(Shard::guard);
+          outcomes.forEach(Events::guard);
           whenEnded.run();
         };
     workers.run(

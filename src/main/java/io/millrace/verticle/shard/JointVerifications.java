@@ -91,6 +91,7 @@ final class JointVerifications implements TransactionVerifier {
         new TransactionRequest.AddPartitions(
             session.transactionalId(), session.producer(), partitions),
         deadlineNanos,
-        answer -> questions.forEach(each -> Shard.guard(() -> each.whenAnswered().accept(answer))));
+        answer ->
+            questions.forEach(each -> Events.guard(() -> each.whenAnswered().accept(answer))));
   }
 }

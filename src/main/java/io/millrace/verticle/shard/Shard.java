@@ -176,24 +176,15 @@ final class Shard {
    * Runs one event, then the follow-up tasks and fetches that it caused, then sends the replies.
    */
   void run(Runnable event) {
-    guard(event);
+    Events.guard(event);
     while (!afterwards.isEmpty()) {
-      guard(afterwards.remove());
+      Events.guard(afterwards.remove());
     }
     if (fetcher.followedCount() > 0) {
-      guard(fetcher::run);
+      Events.guard(fetcher::run);
     }
-    guard(flushes::afterEvent);
+    Events.guard(flushes::afterEvent);
     outbox.flush();
-  }
-
-  /** Runs an event; if it fails, the others continue. */
-  static void guard(Runnable event) {
-    try {
-      event.run();
-    } catch (RuntimeException e) {
-      LOGGER.error("unexpected error in a log shard event", e);
-    }
   }
 
   void onRequest(ShardRequest request) {
