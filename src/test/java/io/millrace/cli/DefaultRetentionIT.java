@@ -50,8 +50,14 @@ class DefaultRetentionIT {
     }
   }
 
+  /** Waits for a read without output. One that retention overtakes reports the gap. */
   private static void awaitEmpty(CommandBroker broker, String topic) {
-    Await.until(topic + " is empty", () -> broker.values(topic).isEmpty());
+    Await.until(
+        topic + " is empty",
+        () -> {
+          CommandResult read = broker.talk("consume", topic, "--format", "raw");
+          return read.exitCode() == 0 && read.out().isEmpty() && read.err().isEmpty();
+        });
   }
 
   /** Waits until retention has deleted from a topic that was written after all others. */
