@@ -35,6 +35,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The size of the journal, and the release of its generations. */
 final class WriteJournalTest {
@@ -172,15 +173,16 @@ final class WriteJournalTest {
         .containsSequence(Arrays.copyOfRange(written, from, written.length));
   }
 
-  @Test
-  void shouldGiveItsSpaceToRecordsOnAFullDisk() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {60_000, 100_000})
+  void shouldGiveItsSpaceToRecordsOnAFullDisk(int batchBytes) throws IOException {
     // given
     start(2, Runnable::run);
     write(10);
     disk.setCapacityBytes(16 * MIB);
 
     // when
-    write(100_000);
+    write(batchBytes);
 
     // then
     assertThat(disk.list(ROOT)).noneMatch(name -> name.startsWith("write-journal"));
