@@ -1,7 +1,6 @@
 package io.millrace.client;
 
 import io.millrace.client.PendingRequests.Reply;
-import io.millrace.client.TopicQueues.Parked;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.message.KeysLocated;
@@ -38,7 +37,7 @@ final class KeyLocator implements Reply {
   private final JitteredBackoff backoff;
   private final int timeoutMs;
   private final Runnable onChange;
-  private List<Parked> round = List.of();
+  private List<ParkedRecord> round = List.of();
   private long roundBytes;
   private boolean isBusy;
   private int unsettled;
@@ -72,8 +71,8 @@ final class KeyLocator implements Reply {
     round = new ArrayList<>();
     roundBytes = MESSAGE_OVERHEAD_BYTES;
     List<PlainRecord> keys = new ArrayList<>();
-    for (Parked waiting : queues.firstParked(MAX_RECORDS)) {
-      ProducerRecord record = waiting.record();
+    for (ParkedRecord waiting : queues.firstParked(MAX_RECORDS)) {
+      ProducerRecord record = waiting.recordFor(queues.topic());
       ByteBuffer key = record.partition() == ProducerRecord.ANY_PARTITION ? record.key() : null;
       long sizeBytes = RECORD_OVERHEAD_BYTES + (key == null ? 0L : key.remaining());
       if (!round.isEmpty()
@@ -135,9 +134,12 @@ final class KeyLocator implements Reply {
     // A deleted key may change its partition, so the next answer must see the deletion.
     boolean deletes =
         IntStream.range(0, round.size())
-            .anyMatch(at -> partitions.get(at) >= 0 && round.get(at).record().value() == null);
+            .anyMatch(
+                at ->
+                    partitions.get(at) >= 0
+                        && round.get(at).recordFor(queues.topic()).value() == null);
     for (int at = 0; at < round.size(); at++) {
-      Parked waiting = round.get(at);
+      ParkedRecord waiting = round.get(at);
       int partition = partitions.get(at);
       if (partition == IN_SEVERAL_PARTITIONS) {
         queues.fail(

@@ -187,7 +187,7 @@ public record ProducerRecord(
     return bytes == null ? null : StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
   }
 
-  private static @Nullable ByteBuffer wrap(byte @Nullable [] bytes) {
+  static @Nullable ByteBuffer wrap(byte @Nullable [] bytes) {
     return bytes == null ? null : ByteBuffer.wrap(bytes);
   }
 

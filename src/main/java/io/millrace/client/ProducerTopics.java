@@ -136,7 +136,7 @@ final class ProducerTopics {
   /** The most room that a record may need. */
   long memoryFor(ProducerRecord record) {
     long aloneBytes = ProduceBatch.sizeBound(record) + ProduceBatch.OVERHEAD_BYTES;
-    long usualBytes = Math.max(limits.maxMemoryBytes(), TopicQueues.MIN_LOCATED_BYTES);
+    long usualBytes = Math.max(limits.maxMemoryBytes(), ParkedRecord.memoryFor(record, memory));
     long bytes = Math.max(usualBytes, aloneBytes);
     return isFailing(record.topic()) ? memory.roomForFailing(bytes) : bytes;
   }

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread appends; the loop does the rest.
  */
 final class TopicQueues {
-  /** The least memory that a record counts for while its key is located. */
-  static final int MIN_LOCATED_BYTES = 256;
-
   private final String topic;
   private final Partitioner partitioner;
   private final BufferMemory memory;
@@ -39,18 +36,9 @@ final class TopicQueues {
   private volatile boolean isFailing;
 
   // Guarded by parked.
-  private final ArrayDeque<Parked> parked = new ArrayDeque<>();
+  private final ArrayDeque<ParkedRecord> parked = new ArrayDeque<>();
   private @Nullable StreamException refusal; // Why no more records may wait.
   private long everParked;
-
-  /** A record that waits for its topic or its partition to be known, or its key to be located. */
-  record Parked(
-      long number,
-      ProducerRecord record,
-      long sizeBound,
-      long reservedBytes,
-      long sinceNanos,
-      @Nullable Completable<RecordMetadata> whoWaits) {}
 
   TopicQueues(
       String topic,
@@ -105,26 +93,23 @@ final class TopicQueues {
       synchronized (parked) {
         known = queues;
         if (known == null || locator != null || record.partition() >= resolvedCount) {
-          return park(record, sizeBound, whoWaits);
+          return park(record, whoWaits);
         }
       }
     }
     return append(known, record, sizeBound, whoWaits, Begin.IF_THERE_IS_MEMORY);
   }
 
-  private boolean park(
-      ProducerRecord record, long sizeBound, @Nullable Completable<RecordMetadata> whoWaits) {
+  private boolean park(ProducerRecord record, @Nullable Completable<RecordMetadata> whoWaits) {
     if (refusal != null) {
       throw refusal;
     }
     KeyLocator locating = locator;
-    long reservedBytes = locating == null ? sizeBound : Math.max(sizeBound, MIN_LOCATED_BYTES);
+    long reservedBytes = ParkedRecord.memoryFor(record, memory);
     if (!memory.tryReserve(reservedBytes)) {
       return false;
     }
-    parked.add(
-        new Parked(
-            everParked, record.detached(), sizeBound, reservedBytes, loop.nanoTime(), whoWaits));
+    parked.add(new ParkedRecord(everParked, record, reservedBytes, loop.nanoTime(), whoWaits));
     everParked++;
     if (locating != null && parked.size() == 1) {
       loop.execute(locating::proceed);
@@ -230,15 +215,16 @@ final class TopicQueues {
     }
     List<Runnable> failures = new ArrayList<>();
     synchronized (parked) {
-      for (Parked waiting : parked) {
-        memory.release(waiting.reservedBytes());
+      while (!parked.isEmpty()) {
+        ParkedRecord waiting = parked.remove();
+        ProducerRecord record = waiting.recordFor(topic);
+        memory.release(waiting.reservedBytes);
         try {
-          append(known, waiting.record(), waiting.sizeBound(), waiting.whoWaits(), Begin.ALWAYS);
+          append(known, record, ProduceBatch.sizeBound(record), waiting.whoWaits, Begin.ALWAYS);
         } catch (RuntimeException e) {
           failures.add(() -> tell(waiting, ClientExceptions.of(e)));
         }
       }
-      parked.clear();
       queues = List.copyOf(known);
       resolvedCount = known.size();
     }
@@ -264,7 +250,7 @@ final class TopicQueues {
     return locator;
   }
 
-  List<Parked> firstParked(int most) {
+  List<ParkedRecord> firstParked(int most) {
     synchronized (parked) {
       return parked.stream().limit(most).toList();
     }
@@ -276,18 +262,19 @@ final class TopicQueues {
    * @param partition that holds its key; ANY_PARTITION to choose as usual
    * @param whenSettled called once the record has its outcome
    */
-  void release(Parked waiting, int partition, Runnable whenSettled) {
+  void release(ParkedRecord waiting, int partition, Runnable whenSettled) {
     if (!takeFirst(waiting)) {
       whenSettled.run();
       return;
     }
-    memory.release(waiting.reservedBytes());
-    Completable<RecordMetadata> who = waiting.whoWaits();
+    memory.release(waiting.reservedBytes);
+    Completable<RecordMetadata> who = waiting.whoWaits;
+    ProducerRecord record = waiting.recordFor(topic);
     try {
       append(
           Objects.requireNonNull(queues),
-          partition < 0 ? waiting.record() : waiting.record().withPartition(partition),
-          waiting.sizeBound(),
+          partition < 0 ? record : record.withPartition(partition),
+          ProduceBatch.sizeBound(record),
           AwaitedSend.around(
               who,
               (metadata, failure) -> {
@@ -304,16 +291,16 @@ final class TopicQueues {
   }
 
   /** Fails the first parked record, unless it has expired. */
-  void fail(Parked waiting, StreamException cause) {
+  void fail(ParkedRecord waiting, StreamException cause) {
     if (takeFirst(waiting)) {
       drop(List.of(waiting), cause);
     }
   }
 
-  private boolean takeFirst(Parked waiting) {
+  private boolean takeFirst(ParkedRecord waiting) {
     synchronized (parked) {
-      Parked first = parked.peek();
-      return first != null && first.number() == waiting.number() && parked.poll() != null;
+      ParkedRecord first = parked.peek();
+      return first != null && first.number == waiting.number && parked.poll() != null;
     }
   }
 
@@ -321,16 +308,16 @@ final class TopicQueues {
   BooleanSupplier whenPassed() {
     synchronized (parked) {
       long end = everParked;
-      return () -> firstParked(1).stream().noneMatch(first -> first.number() < end);
+      return () -> firstParked(1).stream().noneMatch(first -> first.number < end);
     }
   }
 
   /** Fails the records that wait for longer than {@code nanos} for their topic. */
   void expireParked(long nanos, StreamException cause) {
-    List<Parked> expired = new ArrayList<>();
+    List<ParkedRecord> expired = new ArrayList<>();
     long now = loop.nanoTime();
     synchronized (parked) {
-      while (!parked.isEmpty() && now - parked.element().sinceNanos() >= nanos) {
+      while (!parked.isEmpty() && now - parked.element().sinceNanos >= nanos) {
         expired.add(parked.remove());
       }
     }
@@ -339,12 +326,12 @@ final class TopicQueues {
 
   /** Fails the last parked records until so many bytes are free, and returns how many are. */
   long failNewest(long bytes, StreamException cause) {
-    ArrayDeque<Parked> newest = new ArrayDeque<>();
+    ArrayDeque<ParkedRecord> newest = new ArrayDeque<>();
     long freedBytes = 0;
     synchronized (parked) {
       while (freedBytes < bytes && parked.size() > 1) {
         newest.addFirst(parked.removeLast());
-        freedBytes += newest.element().reservedBytes();
+        freedBytes += newest.element().reservedBytes;
       }
     }
     drop(List.copyOf(newest), cause);
@@ -353,13 +340,13 @@ final class TopicQueues {
 
   long parkedBytes() {
     synchronized (parked) {
-      return parked.stream().mapToLong(Parked::reservedBytes).sum();
+      return parked.stream().mapToLong(waiting -> waiting.reservedBytes).sum();
     }
   }
 
   /** Fails all the records that wait for their topic, and those that come to wait. */
   void refuse(StreamException cause) {
-    List<Parked> all;
+    List<ParkedRecord> all;
     synchronized (parked) {
       refusal = cause;
       all = List.copyOf(parked);
@@ -381,14 +368,14 @@ final class TopicQueues {
     }
   }
 
-  private void drop(List<Parked> dropped, StreamException cause) {
-    dropped.forEach(waiting -> memory.release(waiting.reservedBytes()));
+  private void drop(List<ParkedRecord> dropped, StreamException cause) {
+    dropped.forEach(waiting -> memory.release(waiting.reservedBytes));
     dropped.forEach(waiting -> tell(waiting, cause));
   }
 
-  private void tell(Parked waiting, StreamException failure) {
+  private void tell(ParkedRecord waiting, StreamException failure) {
     metrics.errors.incrementAndGet();
-    Completable<RecordMetadata> who = waiting.whoWaits();
+    Completable<RecordMetadata> who = waiting.whoWaits;
     if (who == null) {
       return;
     }

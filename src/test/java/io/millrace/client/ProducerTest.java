@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -288,6 +289,56 @@ class ProducerTest {
     assertThat(drained[0]).isTrue();
     assertThat(producer.bufferedBytes()).isZero();
     assertThat(sent.subList(0, sent.size() - 1)).allMatch(Future::succeeded);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, 100", "1000, 0, 1100", "0, 3, 400"})
+  void shouldCountTheObjectsOfRecordsThatWaitForTheirTopic(
+      int valueBytes, int headers, int leastHeapBytes) {
+    // given
+    Producer producer = producer("buffer.memory", "1000000");
+    ProducerRecord record = withHeaders(headers, "x".repeat(valueBytes));
+
+    // when
+    long taken = Stream.generate(() -> producer.send(record)).takeWhile(s -> !s.failed()).count();
+    settled(producer.flush());
+
+    // then
+    assertThat(taken * leastHeapBytes).isBetween(750_000L, 1_000_000L);
+    assertThat(producer.bufferedBytes()).isZero();
+  }
+
+  @Test
+  void shouldTakeABurstBeforeItsTopicIsKnown() {
+    // given
+    Producer producer = producer();
+    ProducerRecord record = ProducerRecord.ofText(TOPIC, "key", "x".repeat(100));
+
+    // when
+    var sent = Stream.generate(() -> producer.send(record)).limit(150_000).toList();
+
+    // then
+    assertThat(sent.stream().filter(Future::failed).count()).isZero();
+  }
+
+  @Test
+  void shouldSendAFirstRecordWhoseObjectsExceedTheBuffer() {
+    // given
+    Producer producer = producer("buffer.memory", "2000", "batch.size", "100");
+
+    // when
+    Future<RecordMetadata> sent = settled(producer.send(withHeaders(100, "v")));
+
+    // then
+    assertThat(sent.cause()).isNull();
+  }
+
+  private static ProducerRecord withHeaders(int count, String value) {
+    ProducerRecord record = ProducerRecord.ofText(TOPIC, "k", value);
+    for (int header = 0; header < count; header++) {
+      record = record.withHeader("h", "v");
+    }
+    return record;
   }
 
   @Test
