@@ -49,6 +49,7 @@ final class Connection {
 
   private final ClientMetrics metrics = new ClientMetrics();
   private final RepeatedGoaways goaways = new RepeatedGoaways();
+  private final SendWindow window = new SendWindow();
   private RoundTrips roundTrips = new RoundTrips();
   private long nextRequestId = 1;
   private boolean leaving; // The broker has asked to leave: answers may come, nothing is sent.
@@ -175,6 +176,10 @@ final class Connection {
   /** Those of the batches on the present channel. */
   RoundTrips roundTrips() {
     return roundTrips;
+  }
+
+  SendWindow window() {
+    return window;
   }
 
   BrokerChannel channel() {

@@ -59,6 +59,7 @@ final class PartitionSender {
   private long pumpRequestedNanos;
   private long lastSentNanos;
   private boolean hasSent;
+  private boolean hasTurn;
   private boolean wasLate; // The last acknowledgement.
 
   PartitionSender(
@@ -127,6 +128,13 @@ final class PartitionSender {
     }
   }
 
+  /** As {@link #pump}, when its {@link SendWindow} has room for it. */
+  void pumpInTurn() {
+    hasTurn = true;
+    pump();
+    hasTurn = false;
+  }
+
   private @Nullable ProduceBatch next(long nowNanos) {
     if (isStale(inFlight.peek()) && !placeAgain(nowNanos)) {
       return null;
@@ -160,12 +168,28 @@ final class PartitionSender {
       checkAgainSoon(nowNanos);
       return null;
     }
-    ProduceBatch batch = queue.take(nowNanos, neededHaste(nowNanos));
+    ProduceBatch batch = takeDue(nowNanos);
     if (batch != null) {
       hasSent = true;
       lastSentNanos = nowNanos;
       sequences.number(batch);
       inFlight.add(batch);
+    }
+    return batch;
+  }
+
+  /** Takes the batch that may leave now. One that is full or awaited needs no turn. */
+  private @Nullable ProduceBatch takeDue(long nowNanos) {
+    Haste needed = neededHaste(nowNanos);
+    boolean needsTurn =
+        needed != Haste.AWAITED
+            && !hasTurn
+            && queue.isAdaptive()
+            && !sender.isHurried()
+            && route.window().isCrowded(nowNanos);
+    ProduceBatch batch = queue.take(nowNanos, needsTurn ? Haste.AWAITED : needed);
+    if (batch == null && needsTurn) {
+      sender.awaitTurn(route.window(), this);
     }
     return batch;
   }

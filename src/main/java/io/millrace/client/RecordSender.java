@@ -41,6 +41,9 @@ final class RecordSender implements Connection.Listener {
   /** The most that a produce message adds to its batch, with the name of the topic. */
   private static final int FRAME_OVERHEAD_BYTES = 512;
 
+  /** The interval of passes while partitions wait for their turn and no answer comes. */
+  private static final long TURN_CHECK_MS = 10;
+
   private final EventLoop loop;
   private final Connection connection;
   private final LeaderRoutes routes;
@@ -60,7 +63,9 @@ final class RecordSender implements Connection.Listener {
   private volatile boolean timerArmed;
   private final ArrayDeque<PartitionSender> pumps = new ArrayDeque<>();
   private final Set<PartitionSender> blocked = new LinkedHashSet<>();
+  private final Set<SendWindow> crowded = new LinkedHashSet<>();
   private boolean hasTimer;
+  private boolean hasTurnTimer;
   private int hurries;
   private boolean closed;
 
@@ -164,11 +169,47 @@ final class RecordSender implements Connection.Listener {
     for (AdaptiveLinger linger = unserved.poll(); linger != null; linger = unserved.poll()) {
       linger.serve();
     }
+    serveTurns();
     servePumps();
     serveReady();
     serveLingering();
     connection.flush();
     routes.flush();
+  }
+
+  private void serveTurns() {
+    if (crowded.isEmpty()) {
+      return;
+    }
+    long now = loop.nanoTime();
+    for (SendWindow window : List.copyOf(crowded)) {
+      for (PartitionSender next = window.nextTurn(now); next != null; next = window.nextTurn(now)) {
+        next.pumpInTurn();
+      }
+      if (!window.hasWaiting()) {
+        crowded.remove(window);
+      }
+    }
+    checkTurnsSoon();
+  }
+
+  /** Calls {@link PartitionSender#pumpInTurn} when the window has room for this partition. */
+  void awaitTurn(SendWindow window, PartitionSender sender) {
+    window.add(sender);
+    crowded.add(window);
+    checkTurnsSoon();
+  }
+
+  private void checkTurnsSoon() {
+    if (!hasTurnTimer && !crowded.isEmpty()) {
+      hasTurnTimer = true;
+      loop.schedule(
+          TURN_CHECK_MS,
+          () -> {
+            hasTurnTimer = false;
+            schedulePass();
+          });
+    }
   }
 
   private void servePumps() {
@@ -252,7 +293,7 @@ final class RecordSender implements Connection.Listener {
    * @return the request's id
    */
   long send(Connection route, PartitionSender from, ProduceBatch batch) {
-    Reply reply = settings.acks() == Acks.NONE ? null : new BatchReply(from, batch);
+    Reply reply = settings.acks() == Acks.NONE ? null : new BatchReply(route, from, batch);
     return route.produce(
         from.queue().topic(),
         batch.partition(),
@@ -364,17 +405,22 @@ final class RecordSender implements Connection.Listener {
   }
 
   /** The answer to one batch. */
-  private static final class BatchReply implements Reply {
+  private final class BatchReply implements Reply {
+    private final Connection route;
     private final PartitionSender sender;
     private final ProduceBatch batch;
+    private final SendWindow.Slot slot;
 
-    private BatchReply(PartitionSender sender, ProduceBatch batch) {
+    private BatchReply(Connection route, PartitionSender sender, ProduceBatch batch) {
+      this.route = route;
       this.sender = sender;
       this.batch = batch;
+      this.slot = route.window().onSent(loop.nanoTime());
     }
 
     @Override
     public void onAnswer(SpecificRecord answer) {
+      leaveWindow();
       if (answer instanceof Produced produced && !produced.getResults().isEmpty()) {
         ProducedRange range = produced.getResults().get(0);
         sender.onWritten(batch, range.getBaseOffset(), range.getLogAppendTimeMs());
@@ -386,7 +432,12 @@ final class RecordSender implements Connection.Listener {
 
     @Override
     public void onFailure(StreamException failure) {
+      leaveWindow();
       sender.onFailure(batch, failure);
+    }
+
+    private void leaveWindow() {
+      route.window().onOutcome(slot, route.roundTrips().isLate(loop.nanoTime() - slot.sentNanos));
     }
   }
 }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 import org.apache.avro.specific.SpecificRecord;
 
 /**
@@ -52,7 +53,7 @@ final class ModelBroker implements Wire.Opener {
   private int produceRequests;
   private boolean down;
   private boolean refusesIds;
-  private int ackDelayMs = -1;
+  private IntUnaryOperator ackDelayMs;
   private int maxBatchBytes = Integer.MAX_VALUE;
   private int batchesPerMs = Integer.MAX_VALUE;
   private int tooLarge;
@@ -71,6 +72,7 @@ final class ModelBroker implements Wire.Opener {
   ModelBroker(EventLoop loop, Random random) {
     this.loop = loop;
     this.random = random;
+    this.ackDelayMs = partition -> random.nextInt(8);
   }
 
   void createTopic(String name, int partitions) {
@@ -89,6 +91,11 @@ final class ModelBroker implements Wire.Opener {
 
   /** Acknowledges each batch after this time, in place of a random one. */
   void acknowledgeAfter(int delayMs) {
+    acknowledgeAfter(partition -> delayMs);
+  }
+
+  /** As {@link #acknowledgeAfter(int)}, with a time for each batch by its partition. */
+  void acknowledgeAfter(IntUnaryOperator delayMs) {
     ackDelayMs = delayMs;
   }
 
@@ -285,7 +292,7 @@ final class ModelBroker implements Wire.Opener {
     }
 
     private void produce(long id, String topic, int partition, int acks, ByteBuffer batch) {
-      int delayMs = ackDelayMs < 0 ? random.nextInt(8) : ackDelayMs;
+      int delayMs = ackDelayMs.applyAsInt(partition);
       if (partition >= topics.get(topic).size()) {
         answer(id, failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), delayMs, acks);
       } else if (topic.equals(refusedTopic)) {
