@@ -1,7 +1,12 @@
 package io.millrace.client;
 
+import io.millrace.model.collection.Buffers;
+import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordHeader;
 import io.vertx.core.Completable;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +18,11 @@ final class ParkedRecord {
   /** The heap of this object and its arrays beyond the size bound of the record. */
   private static final int OBJECT_BYTES = 80;
 
-  /** The heap of a header's objects. */
-  private static final int HEADER_OBJECT_BYTES = 128;
+  /** The heap of an array beside its content. */
+  private static final int ARRAY_BYTES = 20;
+
+  private static final int HEADER_SIZES_BYTES = 2 * Integer.BYTES;
+  private static final int NO_VALUE = -1;
 
   final long number;
   final long sinceNanos;
@@ -24,7 +32,7 @@ final class ParkedRecord {
   private final long timestampMs;
   private final byte @Nullable [] key;
   private final byte @Nullable [] value;
-  private final List<RecordHeader> headers;
+  private final byte @Nullable [] headers; // Each with the sizes of its name and value first.
 
   ParkedRecord(
       long number,
@@ -32,21 +40,21 @@ final class ParkedRecord {
       long reservedBytes,
       long sinceNanos,
       @Nullable Completable<RecordMetadata> whoWaits) {
-    ProducerRecord copy = record.detached();
     this.number = number;
     this.sinceNanos = sinceNanos;
     this.reservedBytes = Math.toIntExact(reservedBytes);
     this.whoWaits = whoWaits;
-    this.partition = copy.partition();
-    this.timestampMs = copy.timestampMs();
-    this.key = copy.key() == null ? null : copy.key().array();
-    this.value = copy.value() == null ? null : copy.value().array();
-    this.headers = copy.headers();
+    this.partition = record.partition();
+    this.timestampMs = record.timestampMs();
+    this.key = ProducerRecord.copy(record.key());
+    this.value = ProducerRecord.copy(record.value());
+    this.headers = record.headers().isEmpty() ? null : pack(record.headers());
   }
 
   /** The memory that a record takes while it is parked. An empty buffer has room for any one. */
   static long memoryFor(ProducerRecord record, BufferMemory memory) {
-    long objectBytes = OBJECT_BYTES + (long) HEADER_OBJECT_BYTES * record.headers().size();
+    long count = record.headers().size();
+    long objectBytes = OBJECT_BYTES + (count == 0 ? 0 : ARRAY_BYTES + count * HEADER_SIZES_BYTES);
     return Math.min(ProduceBatch.sizeBound(record) + objectBytes, memory.totalBytes());
   }
 
@@ -57,6 +65,39 @@ final class ParkedRecord {
         timestampMs,
         ProducerRecord.wrap(key),
         ProducerRecord.wrap(value),
-        headers);
+        headers == null ? List.of() : unpack(ByteBuffer.wrap(headers)));
+  }
+
+  private static byte[] pack(List<RecordHeader> headers) {
+    int boundBytes = (int) RecordBatchBuilder.recordSizeUpperBoundBytes(null, null, headers);
+    ByteBuffer packed = ByteBuffer.allocate(boundBytes + headers.size() * HEADER_SIZES_BYTES);
+    for (RecordHeader header : headers) {
+      byte[] name = header.key().getBytes(StandardCharsets.UTF_8);
+      ByteBuffer value = header.value();
+      packed.putInt(name.length).putInt(value == null ? NO_VALUE : value.remaining()).put(name);
+      if (value != null) {
+        packed.put(value.duplicate());
+      }
+    }
+    return Buffers.toArray(packed.flip());
+  }
+
+  private static List<RecordHeader> unpack(ByteBuffer packed) {
+    List<RecordHeader> headers = new ArrayList<>();
+    while (packed.hasRemaining()) {
+      int nameBytes = packed.getInt();
+      int valueBytes = packed.getInt();
+      String name = new String(take(packed, nameBytes), StandardCharsets.UTF_8);
+      headers.add(
+          new RecordHeader(
+              name, valueBytes == NO_VALUE ? null : ByteBuffer.wrap(take(packed, valueBytes))));
+    }
+    return headers;
+  }
+
+  private static byte[] take(ByteBuffer packed, int count) {
+    byte[] bytes = new byte[count];
+    packed.get(bytes);
+    return bytes;
   }
 }

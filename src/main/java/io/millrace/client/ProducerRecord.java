@@ -174,7 +174,7 @@ public record ProducerRecord(
     return new ProducerRecord(topic, partition, timestampMs, key, value, more);
   }
 
-  private static byte @Nullable [] copy(@Nullable ByteBuffer bytes) {
+  static byte @Nullable [] copy(@Nullable ByteBuffer bytes) {
     if (bytes == null) {
       return null;
     }

@@ -7,8 +7,10 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.millrace.record.KeyHash;
+import io.millrace.record.RecordHeader;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -292,7 +294,7 @@ class ProducerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0, 100", "1000, 0, 1100", "0, 3, 400"})
+  @CsvSource({"0, 0, 100", "1000, 0, 1100", "0, 3, 150"})
   void shouldCountTheObjectsOfRecordsThatWaitForTheirTopic(
       int valueBytes, int headers, int leastHeapBytes) {
     // given
@@ -309,13 +311,33 @@ class ProducerTest {
   }
 
   @Test
-  void shouldTakeABurstBeforeItsTopicIsKnown() {
+  void shouldKeepARecordAsItIsWhileItWaitsForItsTopic() {
     // given
-    Producer producer = producer();
-    ProducerRecord record = ProducerRecord.ofText(TOPIC, "key", "x".repeat(100));
+    ByteBuffer partlyRead = ByteBuffer.wrap(new byte[] {1, 2, 3}).position(1);
+    List<RecordHeader> headers =
+        List.of(
+            RecordHeader.ofText("größe", ""),
+            new RecordHeader("", null),
+            new RecordHeader("größe", partlyRead));
+    ProducerRecord record = new ProducerRecord(TOPIC, 1, 42, partlyRead, null, headers);
 
     // when
-    var sent = Stream.generate(() -> producer.send(record)).limit(150_000).toList();
+    ParkedRecord parked = new ParkedRecord(0, record, 0, 0, null);
+
+    // then
+    assertThat(parked.recordFor(TOPIC)).isEqualTo(record);
+    assertThat(partlyRead.position()).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 150000", "5, 110000"})
+  void shouldTakeABurstBeforeItsTopicIsKnown(int headers, int count) {
+    // given
+    Producer producer = producer();
+    ProducerRecord record = withHeaders(headers, "x".repeat(100));
+
+    // when
+    var sent = Stream.generate(() -> producer.send(record)).limit(count).toList();
 
     // then
     assertThat(sent.stream().filter(Future::failed).count()).isZero();
@@ -327,7 +349,7 @@ class ProducerTest {
     Producer producer = producer("buffer.memory", "2000", "batch.size", "100");
 
     // when
-    Future<RecordMetadata> sent = settled(producer.send(withHeaders(100, "v")));
+    Future<RecordMetadata> sent = settled(producer.send(withHeaders(200, "v")));
 
     // then
     assertThat(sent.cause()).isNull();
