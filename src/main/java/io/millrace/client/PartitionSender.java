@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the loop.
  */
-final class PartitionSender {
+final class PartitionSender implements SendWindow.Sender {
   /** The interval of attempts during a split, which takes about a tenth of a second. */
   private static final long SPLIT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -59,7 +59,6 @@ final class PartitionSender {
   private long pumpRequestedNanos;
   private long lastSentNanos;
   private boolean hasSent;
-  private boolean hasTurn;
   private boolean wasLate; // The last acknowledgement.
 
   PartitionSender(
@@ -113,8 +112,8 @@ final class PartitionSender {
     }
   }
 
-  /** Sends what may be sent now. */
-  void pump() {
+  @Override
+  public void pump() {
     while (takeRoute()) {
       if (!route.isWritable()) {
         sender.awaitWritable(this);
@@ -126,13 +125,6 @@ final class PartitionSender {
       }
       send(batch);
     }
-  }
-
-  /** As {@link #pump}, when its {@link SendWindow} has room for it. */
-  void pumpInTurn() {
-    hasTurn = true;
-    pump();
-    hasTurn = false;
   }
 
   private @Nullable ProduceBatch next(long nowNanos) {
@@ -183,10 +175,9 @@ final class PartitionSender {
     Haste needed = neededHaste(nowNanos);
     boolean needsTurn =
         needed != Haste.AWAITED
-            && !hasTurn
             && queue.isAdaptive()
             && !sender.isHurried()
-            && route.window().isCrowded(nowNanos);
+            && route.window().holdsBack(this, nowNanos);
     ProduceBatch batch = queue.take(nowNanos, needsTurn ? Haste.AWAITED : needed);
     if (batch == null && needsTurn) {
       sender.awaitTurn(route.window(), this);

@@ -183,9 +183,7 @@ final class RecordSender implements Connection.Listener {
     }
     long now = loop.nanoTime();
     for (SendWindow window : List.copyOf(crowded)) {
-      for (PartitionSender next = window.nextTurn(now); next != null; next = window.nextTurn(now)) {
-        next.pumpInTurn();
-      }
+      window.serve(now);
       if (!window.hasWaiting()) {
         crowded.remove(window);
       }
@@ -193,7 +191,7 @@ final class RecordSender implements Connection.Listener {
     checkTurnsSoon();
   }
 
-  /** Calls {@link PartitionSender#pumpInTurn} when the window has room for this partition. */
+  /** Calls {@link PartitionSender#pump} when the window has room for this partition. */
   void awaitTurn(SendWindow window, PartitionSender sender) {
     window.add(sender);
     crowded.add(window);

@@ -29,9 +29,16 @@ final class SendWindow {
   private static final long NO_LIMIT = Integer.MAX_VALUE;
 
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
-  private final SequencedSet<PartitionSender> waiting = new LinkedHashSet<>();
+  private final SequencedSet<Sender> waiting = new LinkedHashSet<>();
   private int taken;
   private long limit = NO_LIMIT;
+  private @Nullable Sender inTurn;
+
+  /** The sender of a partition. */
+  interface Sender {
+    /** Sends what may be sent now. */
+    void pump();
+  }
 
   /** The place of a batch in the window. */
   static final class Slot {
@@ -62,11 +69,12 @@ final class SendWindow {
   }
 
   /** Whether a batch that can still take records has to wait for its turn. */
-  boolean isCrowded(long nowNanos) {
-    return hasWaiting() || !hasRoom(nowNanos);
+  @SuppressWarnings("ReferenceEquality") // The sender itself.
+  boolean holdsBack(Sender partition, long nowNanos) {
+    return partition != inTurn && (hasWaiting() || !hasRoom(nowNanos));
   }
 
-  void add(PartitionSender partition) {
+  void add(Sender partition) {
     waiting.add(partition);
   }
 
@@ -74,9 +82,13 @@ final class SendWindow {
     return !waiting.isEmpty();
   }
 
-  /** Removes the partition that has waited longest; null if there is none, or no room for it. */
-  @Nullable PartitionSender nextTurn(long nowNanos) {
-    return hasWaiting() && hasRoom(nowNanos) ? waiting.removeFirst() : null;
+  /** Pumps the partitions that have waited longest, while there is room. */
+  void serve(long nowNanos) {
+    while (hasWaiting() && hasRoom(nowNanos)) {
+      inTurn = waiting.removeFirst();
+      inTurn.pump();
+    }
+    inTurn = null;
   }
 
   private boolean hasRoom(long nowNanos) {
