@@ -8,7 +8,7 @@
 # Environment: RATE (100) values a second; RELEASED_JAR, which is otherwise built from git.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-readonly RELEASED=e30b40a TOPIC=orders BASE_PORT=23790 WHAT="Kubernetes' controllers"
+readonly RELEASED=e8959d4 TOPIC=orders BASE_PORT=23790 WHAT="Kubernetes' controllers"
 RATE=${RATE:-100}
 export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-1}
 # shellcheck source=scripts/lib/local-run.sh

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The files that have changed since the last release, whose own files have passed the formatter and the linters. To be sourced.
 
-readonly LAST_RELEASE=e30b40a
+readonly LAST_RELEASE=e8959d4
 
 # checks_all_files: whether the released files must be checked too: on request, without history, or because a tool or its options have changed.
 checks_all_files() {
