@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ReleasedFeaturesIT {
   private static final List<String> RELEASES =
       List.of(
-          "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb", "e30b40a");
+          "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb", "e30b40a",
+          "e8959d4");
   private static final List<String> SAMPLE = Released.sample(RELEASES);
   private static final String NEVER = Integer.toString(Integer.MAX_VALUE);
 
@@ -94,7 +95,7 @@ class ReleasedFeaturesIT {
     String settings =
         new JsonObject(new TreeMap<>(get("queues/workers").getJsonObject("settings").getMap()))
             .encode();
-    facts.add("queue-settings " + settings.replaceAll("[:,]", "$0 "));
+    facts.add("queue-settings " + settings.replaceAll("\"[:,]", "$0 "));
     HttpRequest.Builder peek =
         request("queues/workers/peek")
             .header("Content-Type", "application/json")

@@ -27,11 +27,14 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ReleasedUndoIT {
   private static final List<String> WITH_TRASH =
       Released.sample(
-          List.of("6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb", "e30b40a"));
+          List.of(
+              "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb", "e30b40a",
+              "e8959d4"));
   private static final List<String> WITH_HISTORY =
-      Released.sample(List.of("c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb", "e30b40a"));
+      Released.sample(
+          List.of("c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb", "e30b40a", "e8959d4"));
   private static final List<String> WITH_ERASURES =
-      Released.sample(List.of("0352e0b", "a6c5331", "abc47a7", "c41b5cb", "e30b40a"));
+      Released.sample(List.of("0352e0b", "a6c5331", "abc47a7", "c41b5cb", "e30b40a", "e8959d4"));
   private static final List<Integer> NUMBERS = IntStream.rangeClosed(1, 3_000).boxed().toList();
 
   @TempDir private Path data;

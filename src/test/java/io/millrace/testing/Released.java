@@ -24,7 +24,7 @@ public final class Released {
   public static final List<String> COMMITS =
       List.of(
           "190c16c", "95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7",
-          "c41b5cb", "e30b40a");
+          "c41b5cb", "e30b40a", "e8959d4");
 
   private Released() {}
 

@@ -86,7 +86,7 @@ class ReleasedDataIT {
   @ValueSource(
       strings = {
         "95cca10", "fc5fe88", "6782901", "c0a246d", "0352e0b", "a6c5331", "abc47a7", "c41b5cb",
-        "e30b40a"
+        "e30b40a", "e8959d4"
       })
   void shouldShowTheDataOfThreeNodes(String commit) {
     // given
@@ -103,7 +103,7 @@ class ReleasedDataIT {
   /** The oldest release, and the last one below the floor of metadata versions. */
   @LongRun
   @ParameterizedTest
-  @ValueSource(strings = {"190c16c", "c41b5cb"})
+  @ValueSource(strings = {"190c16c", "e30b40a"})
   void shouldShowTheDataWithoutOneNodeAndAfterItsLateReturn(String commit) throws IOException {
     // given
     Released.unpack(commit, "three-nodes/", folder);
