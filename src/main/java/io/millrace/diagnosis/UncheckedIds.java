@@ -52,7 +52,7 @@ public final class UncheckedIds {
         writes.firstMs,
         "Topic %s does not check the Idempotency-Key of its writes, so a retry is stored again."
             .formatted(topic),
-        "Its message.id.window.ms is 0, or it has none and the cluster's upgrade is not finished.",
+        "Its message.id.window.ms is 0.",
         List.of(new Evidence("requests", String.valueOf(writes.count))),
         "Set a window that is longer than the senders retry.",
         ShellCommand.of("millrace topic alter", topic) + " --config message.id.window.ms=5m",

@@ -3,7 +3,6 @@ package io.millrace.group;
 import io.millrace.group.GroupRecord.FirstSubscription;
 import io.millrace.group.GroupRecord.FirstSubscriptionStored;
 import io.millrace.group.GroupRecord.Subscribed;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -129,16 +128,14 @@ final class FirstSubscriptions {
         }
       }
     }
-    if (batch.image().supports(Feature.FIRST_DELIVERIES)) {
-      Stream.concat(
-              request.topics().stream()
-                  .flatMap(name -> batch.image().topic(new TopicName(name)).stream()),
-              begun.stream().flatMap(id -> batch.image().topic(id).stream()))
-          .filter(topic -> isAwaited.test(topic) && !hasSeenName(groupId, topic))
-          .map(topic -> onArrival(batch, groupId, topic))
-          .distinct()
-          .forEach(records::add);
-    }
+    Stream.concat(
+            request.topics().stream()
+                .flatMap(name -> batch.image().topic(new TopicName(name)).stream()),
+            begun.stream().flatMap(id -> batch.image().topic(id).stream()))
+        .filter(topic -> isAwaited.test(topic) && !hasSeenName(groupId, topic))
+        .map(topic -> onArrival(batch, groupId, topic))
+        .distinct()
+        .forEach(records::add);
     return records;
   }
 

@@ -4,7 +4,6 @@ import io.millrace.group.GroupRecord.FirstDeliveryStored;
 import io.millrace.group.GroupRecord.FirstSubscription;
 import io.millrace.group.GroupRecord.FirstSubscriptionStored;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StartRule;
 import io.millrace.model.StartRule.Asked;
@@ -139,9 +138,7 @@ final class PartitionOrigins {
       GroupBatch batch, Past past, TopicImage topic, PartitionId partition) {
     String groupId = past.groupId;
     Origin origin = past.originOf(topic, partition.partition());
-    if (origin == Origin.AWAITED_TOPIC
-        && subscriptions.isReplaced(groupId, topic)
-        && batch.image().supports(Feature.FIRST_DELIVERIES)) {
+    if (origin == Origin.AWAITED_TOPIC && subscriptions.isReplaced(groupId, topic)) {
       origin = Origin.REPLACED_TOPIC;
     }
     FirstSubscription first = subscriptions.to(groupId, topic).orElse(null);

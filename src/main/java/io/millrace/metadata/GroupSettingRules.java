@@ -32,9 +32,6 @@ final class GroupSettingRules {
     Map<String, String> changes;
     try {
       changes = now.effective(OwnShareSettings.completed(now, requested));
-      if (!changes.isEmpty()) {
-        OwnGroupSettings.checkReadable(changes.keySet(), state.metadataVersion());
-      }
       OwnGroupSettings.check(broker.ofGroup(new GroupImage(groupId, now.with(changes))));
     } catch (StreamException e) {
       return new Deny<>(e.code(), String.valueOf(e.getMessage()));

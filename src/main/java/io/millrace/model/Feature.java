@@ -19,22 +19,16 @@ public enum Feature {
   /** Restores from the trash, skipped epochs, and the guards of operations that remove records. */
   SAFE_REMOVAL(8),
   /** Backups can be requested, and have the finished jobs of queues. */
-  REQUESTED_BACKUPS(9),
-  /** Groups store their first deliveries, and tell a replaced topic from one that they awaited. */
-  FIRST_DELIVERIES(15),
-  /** The first write with a message id gives its topic a window, which does not block a split. */
-  AUTOMATIC_ID_WINDOW(15),
-  /** A queue lists the settings that it has stored itself. */
-  AUTOMATIC_QUEUE_SETTINGS(15);
+  REQUESTED_BACKUPS(9);
 
   /**
    * The lowest metadata version at which this release serves. A feature of this version or an
    * earlier one is asked for only of stored data, such as an old metadata log or backup.
    */
-  public static final int OLDEST_VERSION = 14;
+  public static final int OLDEST_VERSION = 15;
 
   /** The release that introduced {@link #OLDEST_VERSION}: the oldest that rolls to this one. */
-  public static final String OLDEST_RELEASE = "0.10.0";
+  public static final String OLDEST_RELEASE = "0.11.0";
 
   private final int version;
 
@@ -53,6 +47,6 @@ public enum Feature {
 
   /** The first metadata version with all features. */
   public static int latestVersion() {
-    return Arrays.stream(values()).mapToInt(Feature::version).max().orElseThrow();
+    return Arrays.stream(values()).mapToInt(Feature::version).reduce(OLDEST_VERSION, Math::max);
   }
 }

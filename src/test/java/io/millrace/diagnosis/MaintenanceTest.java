@@ -120,9 +120,12 @@ class MaintenanceTest {
     reported.put(1, new Replica(9_000, 4_000, 100));
     assertThat(step()).isEqualTo("verifying 4000 100: node 1 to verify the replica that stays");
 
-    image = image.withMetadataVersion(Feature.OLDEST_VERSION);
+    image = image.withMetadataVersion(Feature.latestVersion() - 1);
 
-    assertThat(notes("node 4")).singleElement().asString().contains("stays at version 14");
+    assertThat(notes("node 4"))
+        .singleElement()
+        .asString()
+        .contains("stays at version " + image.metadataVersion());
   }
 
   @Test

@@ -240,7 +240,6 @@ class GroupAgesTest {
   }
 
   private void awaitTopic() {
-    driver.changeImage(driver.image().withMetadataVersion(Feature.FIRST_DELIVERIES.version()));
     subscribe("", LATER);
     create(LATER);
   }

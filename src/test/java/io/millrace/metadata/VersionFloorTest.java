@@ -99,7 +99,7 @@ class VersionFloorTest {
     // then
     assertThat(refusals)
         .containsExactly(
-            "This cluster uses metadata version 7. A rolling upgrade needs 14. Upgrade to 0.10.0"
+            "This cluster uses metadata version 7. A rolling upgrade needs 15. Upgrade to 0.11.0"
                 + " first, or stop all nodes and start them with this release. Node 2 still runs an"
                 + " older release, or has a lower metadata.version.max.");
     assertThat(log.state.metadataVersion()).isEqualTo(OLD_VERSION);

@@ -28,11 +28,11 @@ class SettingsCheckTest {
 
   @Test
   void shouldRefuseAPinBelowTheOldestMetadataVersion() {
-    assertThat(problems(Map.of("metadata.version.max", "13")))
+    assertThat(problems(Map.of("metadata.version.max", "14")))
         .singleElement()
         .asString()
-        .startsWith("metadata.version.max is 13, expected at least 14");
-    assertThat(problems(Map.of("metadata.version.max", "14"))).isEmpty();
+        .startsWith("metadata.version.max is 14, expected at least 15");
+    assertThat(problems(Map.of("metadata.version.max", "15"))).isEmpty();
   }
 
   @Test

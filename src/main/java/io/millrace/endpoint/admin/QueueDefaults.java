@@ -1,7 +1,6 @@
 package io.millrace.endpoint.admin;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.SettingValues;
@@ -84,7 +83,7 @@ public final class QueueDefaults {
   /** These changes, with the mark that nobody has asked for their values. */
   private Map<String, String> marked(String group, Map<String, String> changes) {
     Map<String, String> all = new HashMap<>(changes);
-    if (!changes.isEmpty() && services.image().supports(Feature.AUTOMATIC_QUEUE_SETTINGS)) {
+    if (!changes.isEmpty()) {
       Set<String> names = new TreeSet<>(automatic(group));
       names.addAll(changes.keySet());
       names.removeIf(name -> "".equals(changes.get(name)));

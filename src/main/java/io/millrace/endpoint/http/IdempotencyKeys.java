@@ -35,7 +35,7 @@ final class IdempotencyKeys {
     }
     boolean hasWindow =
         topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS) > 0
-            || AutomaticIdWindow.isDue(topic.settings(), loop.image().metadataVersion());
+            || AutomaticIdWindow.isDue(topic.settings());
     context.put(CHECKED, hasWindow);
     if (!hasWindow) {
       loop.services().journal().refusals().uncheckedIds().onWrite(topic.name().value());

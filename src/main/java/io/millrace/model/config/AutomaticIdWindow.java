@@ -3,7 +3,6 @@ package io.millrace.model.config;
 import static io.millrace.model.config.TopicSettings.MESSAGE_ID_WINDOW_AUTOMATIC;
 import static io.millrace.model.config.TopicSettings.MESSAGE_ID_WINDOW_MS;
 
-import io.millrace.model.Feature;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -21,8 +20,8 @@ public final class AutomaticIdWindow {
   private AutomaticIdWindow() {}
 
   /** Whether a write with an id gives this window to a topic with these settings of its own. */
-  public static boolean isDue(SettingValues own, int metadataVersion) {
-    return !own.isGiven(MESSAGE_ID_WINDOW_MS) && Feature.AUTOMATIC_ID_WINDOW.isIn(metadataVersion);
+  public static boolean isDue(SettingValues own) {
+    return !own.isGiven(MESSAGE_ID_WINDOW_MS);
   }
 
   /** The requested changes, with those that keep the window and its mark together. */

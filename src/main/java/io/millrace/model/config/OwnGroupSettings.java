@@ -1,7 +1,6 @@
 package io.millrace.model.config;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import java.util.HashMap;
 import java.util.List;
@@ -115,22 +114,6 @@ public final class OwnGroupSettings {
       }
     }
     return NONE.onlyWith(merged);
-  }
-
-  /**
-   * Checks that all nodes can read changes of these settings.
-   *
-   * @param metadataVersion the highest version that all nodes of the cluster can read
-   * @throws StreamException INVALID_CONFIG if some nodes run an older release
-   */
-  public static void checkReadable(Set<String> names, int metadataVersion) {
-    if (names.contains(OwnShareSettings.AUTOMATIC.name())
-        && !Feature.AUTOMATIC_QUEUE_SETTINGS.isIn(metadataVersion)) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          "cannot store group settings yet: some nodes of this cluster run an older release that"
-              + " cannot read them; upgrade them first");
-    }
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.millrace.model.config;
 
-import io.millrace.model.Feature;
 import io.millrace.model.TopicName;
 import java.util.List;
 import java.util.Map;
@@ -258,7 +257,6 @@ public final class TopicSettings {
   public static final Setting<Boolean> MESSAGE_ID_WINDOW_AUTOMATIC =
       Setting.bool("message.id.window.automatic", false)
           .in(RECORDS)
-          .since(Feature.AUTOMATIC_ID_WINDOW)
           .notInKafka()
           .notMirrored()
           .withoutBrokerDefault()

@@ -12,7 +12,6 @@ import io.millrace.endpoint.session.read.StartResolver.GroupPast;
 import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.endpoint.session.read.SubscribedTopics;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StartRule;
 import io.millrace.model.StartRule.Origin;
@@ -163,14 +162,12 @@ final class GroupStartResolver {
     Set<PartitionId> committed = new HashSet<>(pasts.keySet());
     committed.removeIf(partition -> Objects.requireNonNull(pasts.get(partition)).commit() == null);
     Set<PartitionId> fresh = new HashSet<>();
-    if (loop.image().supports(Feature.FIRST_DELIVERIES)) {
-      pasts.forEach(
-          (id, past) -> {
-            if (past.commit() == null && past.origin() != Origin.OLD) {
-              fresh.add(id);
-            }
-          });
-    }
+    pasts.forEach(
+        (id, past) -> {
+          if (past.commit() == null && past.origin() != Origin.OLD) {
+            fresh.add(id);
+          }
+        });
     StartResolver resolver = new StartResolver(stream);
     List<StreamCursor> atEnd = new ArrayList<>();
     return resolver
@@ -206,16 +203,12 @@ final class GroupStartResolver {
       return false;
     }
     DeletedTopics deleted = loop.image().deletedTopics();
-    // An older coordinator cannot tell the two apart.
-    boolean isReplaced =
-        origin == Origin.REPLACED_TOPIC
-            || (origin == Origin.AWAITED_TOPIC && !loop.image().supports(Feature.FIRST_DELIVERIES));
     return own.readIn()
         .map(
             known ->
                 !known.contains(partition)
                     && known.stream().map(PartitionId::topicId).anyMatch(deleted::contains))
-        .orElse(isReconnected && isReplaced);
+        .orElse(isReconnected && origin == Origin.REPLACED_TOPIC);
   }
 
   /**

@@ -44,7 +44,7 @@ public final class MessageIdWrites {
     List<PlainRecord> records = message.getRecords();
     TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), records);
     SessionLoop loop = session.loop();
-    boolean getsWindow = AutomaticIdWindow.isDue(topic.settings(), loop.image().metadataVersion());
+    boolean getsWindow = AutomaticIdWindow.isDue(topic.settings());
     if (!getsWindow && topic.settings().get(TopicSettings.MESSAGE_ID_WINDOW_MS) == 0) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, TopicSettings.withoutMessageIds(topic.name()));
