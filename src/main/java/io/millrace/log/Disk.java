@@ -41,6 +41,9 @@ public interface Disk {
   /** When a file was last written to, ms since 1970. */
   long lastModifiedMs(Path file) throws IOException;
 
+  /** Sets {@link #lastModifiedMs} of a closed file; a crash may undo that. */
+  void setLastModifiedMs(Path file, long timeMs) throws IOException;
+
   /** Whether this is a symbolic link. */
   default boolean isLink(Path path) {
     return false;

@@ -57,6 +57,11 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public void setLastModifiedMs(Path file, long timeMs) throws IOException {
+    disk.setLastModifiedMs(file, timeMs);
+  }
+
+  @Override
   public boolean isLink(Path path) {
     return disk.isLink(path);
   }

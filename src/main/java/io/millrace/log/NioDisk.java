@@ -14,6 +14,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -122,6 +123,11 @@ public final class NioDisk implements Disk {
   @Override
   public long lastModifiedMs(Path file) throws IOException {
     return Files.getLastModifiedTime(file).toMillis();
+  }
+
+  @Override
+  public void setLastModifiedMs(Path file, long timeMs) throws IOException {
+    Files.setLastModifiedTime(file, FileTime.fromMillis(timeMs));
   }
 
   @Override

@@ -184,6 +184,11 @@ final class WindowsDisk implements Disk {
   }
 
   @Override
+  public synchronized void setLastModifiedMs(Path file, long timeMs) throws IOException {
+    disk.setLastModifiedMs(file, timeMs);
+  }
+
+  @Override
   public synchronized boolean isLink(Path path) {
     return disk.isLink(path);
   }

@@ -96,6 +96,11 @@ final class WindowsRules implements Disk {
   }
 
   @Override
+  public void setLastModifiedMs(Path file, long timeMs) throws IOException {
+    disk.setLastModifiedMs(file, timeMs);
+  }
+
+  @Override
   public boolean isLink(Path path) {
     return disk.isLink(path);
   }

@@ -80,7 +80,14 @@ final class CompactionRun {
     }
     ArrayDeque<List<ClosedSegment>> waiting = groups;
     if (waiting == null) {
-      waiting = new ArrayDeque<>(grouped());
+      require(candidate.segments());
+      try {
+        waiting = new ArrayDeque<>(grouped());
+      } catch (IOException e) {
+        return () -> {
+          throw e;
+        };
+      }
       groups = waiting;
     }
     SegmentGroupCleaner current = cleaning;
@@ -91,12 +98,12 @@ final class CompactionRun {
     return current == null ? saving() : clean(current);
   }
 
-  private List<List<ClosedSegment>> grouped() {
+  private List<List<ClosedSegment>> grouped() throws IOException {
     return SegmentGroups.of(
         candidate.segments().stream()
             .filter(segment -> segment.baseOffset() < keys.endOffset())
             .toList(),
-        log.segmentBytes());
+        log);
   }
 
   private SegmentGroupCleaner begin(List<ClosedSegment> group) {

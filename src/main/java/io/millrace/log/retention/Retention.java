@@ -59,6 +59,6 @@ public final class Retention {
   private static boolean isTooOld(SegmentSummary segment, RetentionLimits limits, long nowMs) {
     return limits.retentionMs() >= 0
         && segment.newestTimestampMs() != SegmentSummary.NO_TIMESTAMP
-        && nowMs - segment.newestTimestampMs() > limits.maxAgeMs(segment);
+        && nowMs - segment.newestTimestampMs() > limits.maxAgeMs(segment.nextOffset());
   }
 }

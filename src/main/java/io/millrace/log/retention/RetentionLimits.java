@@ -15,10 +15,8 @@ public record RetentionLimits(
     this(retentionMs, retentionBytes, 0, 0);
   }
 
-  /** The age from which a segment is deleted, if there is a limit of age. */
-  long maxAgeMs(SegmentSummary segment) {
-    return segment.nextOffset() > neededOffset
-        ? Math.max(retentionMs, queueRetentionMs)
-        : retentionMs;
+  /** The age from which the records that end at an offset are deleted, if age has a limit. */
+  public long maxAgeMs(long nextOffset) {
+    return nextOffset > neededOffset ? Math.max(retentionMs, queueRetentionMs) : retentionMs;
   }
 }

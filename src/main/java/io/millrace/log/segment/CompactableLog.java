@@ -23,6 +23,9 @@ import java.util.function.BooleanSupplier;
  * maintenance of the log.
  */
 public final class CompactableLog {
+  /** The periods of {@link #expiryPeriod} within a retention, unless segments are shorter. */
+  private static final int PERIODS = 10;
+
   private final LogState state;
   private final BooleanSupplier unavailable;
   private long decidedEnd;
@@ -42,6 +45,22 @@ public final class CompactableLog {
   /** The size that a segment is rolled at. */
   public int segmentBytes() {
     return state.config().segmentBytes();
+  }
+
+  /**
+   * The number of the period in which retention deletes a segment. A merged segment expires with
+   * its newest part, so only those of one period may be merged.
+   */
+  public long expiryPeriod(ClosedSegment closed) throws IOException {
+    LogConfig config = state.config();
+    if (!config.expires()) {
+      return 0;
+    }
+    long timeMs = closed.newestTimestampMs();
+    if (timeMs == Segment.NO_TIMESTAMP || config.agesFromAppend()) {
+      timeMs = Math.max(timeMs, state.disk().lastModifiedMs(closed.segment().log().path()));
+    }
+    return timeMs / Math.clamp(config.retentionMs() / PERIODS, 1, config.segmentMs());
   }
 
   /** The maximum size of a batch's decompressed records. */

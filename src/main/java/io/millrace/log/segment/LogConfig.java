@@ -57,6 +57,11 @@ record LogConfig(
         compaction);
   }
 
+  /** Whether records are deleted by their age. */
+  boolean expires() {
+    return compaction.deletes() && retentionMs >= 0;
+  }
+
   /**
    * The maximum age of a segment's first record before a new segment is created. With
    * segment.jitter.ms it differs from segment to segment, so that partitions which were created

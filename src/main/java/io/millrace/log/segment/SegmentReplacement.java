@@ -43,6 +43,7 @@ public final class SegmentReplacement implements LogTask<SegmentReplacement.Repl
   @Override
   public Replaced run() throws IOException {
     writer.finish();
+    keepTimeOfAppend();
     List<SegmentFile> held = new ArrayList<>();
     try {
       for (Segment segment : replaced) {
@@ -56,6 +57,22 @@ public final class SegmentReplacement implements LogTask<SegmentReplacement.Repl
       throw e;
     }
     return new Replaced(disk, replaced, writer, held);
+  }
+
+  /** A segment's file has the time of its last append, by which retention and message ids go. */
+  private void keepTimeOfAppend() {
+    Path file = SegmentFiles.cleaned(SegmentFiles.log(writer.directory(), writer.baseOffset()));
+    try {
+      long appendedMs = 0;
+      for (Segment segment : replaced) {
+        appendedMs = Math.max(appendedMs, disk.lastModifiedMs(segment.log().path()));
+      }
+      disk.setLastModifiedMs(file, appendedMs);
+    } catch (IOException e) {
+      // Some network file systems refuse it, which must not end compaction and erasure.
+      SegmentLogger.LOG.warn(
+          "{}: cannot set its time, so its records may expire late: {}", file, e.toString());
+    }
   }
 
   private void swap() throws IOException {

@@ -59,9 +59,15 @@ final class SegmentRetention {
   LogTask<?> enforce(long lastStableOffset, long neededOffset) {
     try {
       int segments = state.segments().size();
-      int count = unwanted(lastStableOffset, neededOffset);
+      RetentionLimits limits = limits(neededOffset);
+      long end = Math.min(lastStableOffset, state.deletableEnd());
+      int count = unwanted(limits, end);
       awaitsFlush |= state.segments().size() > segments;
-      return removeOldest(count, state.startOffset(), Trim.RETENTION);
+      long formerStart = state.startOffset();
+      if (count == 0) {
+        skipOverdue(limits, end);
+      }
+      return removeOldest(count, formerStart, Trim.RETENTION);
     } catch (IOException e) {
       return () -> {
         throw e;
@@ -69,21 +75,58 @@ final class SegmentRetention {
     }
   }
 
-  /** The time at which the oldest segment expires, or the active one is closed for compaction. */
+  private RetentionLimits limits(long neededOffset) {
+    LogConfig config = state.config();
+    return config.compaction().deletes()
+        ? new RetentionLimits(
+            config.retentionMs(), config.retentionBytes(), config.queueRetentionMs(), neededOffset)
+        : NO_LIMITS;
+  }
+
+  /** Raises the log start over {@link OverdueRecords}, whose file stays until all have expired. */
+  private void skipOverdue(RetentionLimits limits, long deletableEnd) throws IOException {
+    Segment first = state.segments().first();
+    long start = state.startOffset();
+    long nowMs = state.retentionClock().nowMs();
+    if (overdueMs() < nowMs && start < first.nextOffset() && first.nextOffset() <= deletableEnd) {
+      SegmentView view = SegmentView.of(first, state.epochs(), state.aborted().transactions());
+      state.setStartOffset(
+          new OverdueRecords(view, limits, state.config().segmentMs(), nowMs).endOffset(start));
+    }
+  }
+
+  /**
+   * The time from which the oldest segment may have {@link OverdueRecords}. It never has if ages
+   * count from the append, since only the time of its last one is known.
+   */
+  private long overdueMs() throws IOException {
+    LogConfig config = state.config();
+    Segment first = state.segments().first();
+    return config.expires()
+            && config.compaction().compacts()
+            && !config.agesFromAppend()
+            && first != state.segments().active()
+            && first.firstTimestampMs() != Segment.NO_TIMESTAMP
+        ? after(after(first.firstTimestampMs(), config.retentionMs()), config.segmentMs())
+        : Long.MAX_VALUE;
+  }
+
+  /**
+   * The time at which the oldest records expire, or the active segment is closed for compaction.
+   */
   long dueMs() {
     LogConfig config = state.config();
     Segment first = state.segments().first();
-    boolean expires =
-        config.compaction().deletes()
-            && config.retentionMs() >= 0
-            && state.endOffset() > first.baseOffset();
+    boolean expires = config.expires() && state.endOffset() > first.baseOffset();
     try {
       long firstMs =
           config.compaction().compacts()
               ? state.segments().active().firstTimestampMs()
               : Segment.NO_TIMESTAMP;
       return Math.min(
-          expires ? after(newestMs(first), config.retentionMs()) : Long.MAX_VALUE,
+          expires
+              ? Math.min(after(newestMs(first), config.retentionMs()), overdueMs())
+              : Long.MAX_VALUE,
           firstMs == Segment.NO_TIMESTAMP ? Long.MAX_VALUE : after(firstMs, config.segmentMs()));
     } catch (IOException e) {
       return 0; // The next pass reads the same, and reports the failure.
@@ -143,21 +186,10 @@ final class SegmentRetention {
    * Returns the number of oldest segments to delete; creates a new segment first if all are to be
    * deleted.
    */
-  private int unwanted(long lastStableOffset, long neededOffset) throws IOException {
-    LogConfig config = state.config();
+  private int unwanted(RetentionLimits limits, long deletableEnd) throws IOException {
     Retention.Decision decision =
         Retention.decide(
-            summaries(),
-            config.compaction().deletes()
-                ? new RetentionLimits(
-                    config.retentionMs(),
-                    config.retentionBytes(),
-                    config.queueRetentionMs(),
-                    neededOffset)
-                : NO_LIMITS,
-            state.startOffset(),
-            Math.min(lastStableOffset, state.deletableEnd()),
-            state.retentionClock().nowMs());
+            summaries(), limits, state.startOffset(), deletableEnd, state.retentionClock().nowMs());
     if (decision.rollFirst()) {
       roll();
       return decision.oldestSegments() - 1; // The one just closed goes after the next flush.

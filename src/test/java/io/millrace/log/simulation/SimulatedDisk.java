@@ -242,6 +242,9 @@ public final class SimulatedDisk implements Disk {
     return Long.MAX_VALUE;
   }
 
+  @Override
+  public void setLastModifiedMs(Path file, long timeMs) {}
+
   synchronized long usableBytes() {
     return capacityBytes == Long.MAX_VALUE
         ? capacityBytes
