@@ -16,7 +16,7 @@ function connect() {
   }
   const millrace = new Millrace('http://127.0.0.1', { WebSocket });
   const tell = (message) => socket.onmessage({ data: JSON.stringify(message) });
-  tell({ type: 'welcome', features: ['startRule', 'storedDisconnects'] });
+  tell({ type: 'welcome', features: ['latestRows'] });
   return { millrace, sent, tell };
 }
 

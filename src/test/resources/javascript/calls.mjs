@@ -74,7 +74,7 @@ async function should(name, body, options = {}) {
   }
   const client = new Millrace('http://127.0.0.1', { WebSocket, maxBlockMs: 2_000, timeoutMs: 5_000, ...options });
   const tell = (message) => socket.onmessage({ data: JSON.stringify(message) });
-  const welcome = (features = ['startRule', 'storedDisconnects']) => tell({ type: 'welcome', maxFrameBytes: 4 << 20, features });
+  const welcome = (features = ['latestRows']) => tell({ type: 'welcome', maxFrameBytes: 4 << 20, features });
   const answer = ({ requestId }, reply) => tell({ requestId, ...reply });
   try {
     await body({ client, sent, welcome, answer, tell, refuse: () => socket.onerror(), greet: () => socket.onopen(), cut: (code = 1006) => socket.onclose({ code }) });
@@ -205,7 +205,7 @@ await should('keep the order of sends that are encoded out of order', async ({ c
 
 await should('end with an error on a cluster of an older release', async ({ client, sent, welcome }) => {
   const calls = states(client.send('t', t), first(client.subscribe({ topics: ['t'] })));
-  welcome(['storedDisconnects']);
+  welcome(['startRule', 'storedDisconnects']);
   await turn();
   assert.deepEqual([calls, sent], [Array(2).fill('UNSUPPORTED_VERSION'), []]);
 });

@@ -71,7 +71,7 @@ class Socket {
     if (type === 'hello') this.say({ type: 'authentication', mechanisms: ['PLAIN'] });
     if (type !== 'authenticate') return;
     if (this.node.refusal) this.#later(() => this.onclose({ code: this.node.refusal }));
-    else this.say({ type: 'welcome', clusterId: 'c', nodeId: this.node.id, maxFrameBytes: 1e6, features: ['startRule', 'storedDisconnects'] });
+    else this.say({ type: 'welcome', clusterId: 'c', nodeId: this.node.id, maxFrameBytes: 1e6, features: ['latestRows'] });
   }
 
   close() {

@@ -17,7 +17,7 @@ async function scripted() {
     constructor() {
       socket = this;
       queueMicrotask(() => {
-        tell({ type: 'welcome', clusterId: 'c', maxFrameBytes: 1 << 20, features: ['startRule', 'storedDisconnects'] });
+        tell({ type: 'welcome', clusterId: 'c', maxFrameBytes: 1 << 20, features: ['latestRows'] });
         onWelcome();
       });
     }

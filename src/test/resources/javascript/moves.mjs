@@ -34,7 +34,7 @@ class Socket {
 }
 
 /** @type {(nodeId: number) => object} */
-const welcome = (nodeId) => ({ type: 'welcome', clusterId: 'c', nodeId, maxFrameBytes: 1e6, features: ['startRule', 'storedDisconnects'] });
+const welcome = (nodeId) => ({ type: 'welcome', clusterId: 'c', nodeId, maxFrameBytes: 1e6, features: ['latestRows'] });
 
 function connect(onDisconnected = assert.fail) {
   sockets.length = 0;

@@ -30,7 +30,7 @@ const refusal = (name) => ({ type: 'error', name, message: name });
 
 /** A broker with two partitions, whose network fails as fault says: before a request, or after it. */
 class Broker {
-  features = ['startRule', 'storedDisconnects', 'ticketChanges'];
+  features = ['latestRows', 'ticketChanges'];
   ticket = () => ticketOf('ann', 'a', 'b');
   fault = () => null;
   sent = [];

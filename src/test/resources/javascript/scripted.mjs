@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
 
-const FEATURES = ['startRule', 'storedDisconnects'];
+const FEATURES = ['latestRows'];
 
 let nowMs = 0;
 const timers = new Set();

@@ -26,7 +26,7 @@ function begin(tell, subscription, ...rows) {
 }
 
 await should('show complete rows only, and announce changes together', async ({ client, last, welcome, tell }) => {
-  welcome(['latestRows']);
+  welcome();
   const table = client.table('t');
   let changes = 0;
   table.addEventListener('change', () => changes++);
@@ -93,24 +93,6 @@ await should('keep the last rows while a reset loads them again', async ({ clien
   table.close();
 });
 
-await should('read every record, and divide a long list, on a node of the last release', async ({ client, sent, last, welcome, tell }) => {
-  welcome();
-  const keys = Array.from({ length: 500 }, (each, at) => `schlüssel-${at}`);
-  const table = client.table('t', { keys });
-  const message = 'where, column 1900: expected the end, since a query may have 2048 bytes';
-  tell({ type: 'error', streamId: last('subscribeFiltered').streamId, name: 'INVALID_REQUEST', retriable: false, message });
-  await turn();
-  const parts = sent.filter(({ type }) => type === 'subscribeFiltered').slice(1);
-  assert.ok(parts.every(({ where, onSlow }) => Buffer.byteLength(where) <= 2048 && onSlow === 'wait'));
-  assert.deepEqual(parts.flatMap(({ where }) => where.match(/schlüssel-\d+/g)), keys);
-  for (const [at, part] of parts.entries()) {
-    assert.equal(table.isLoading, true);
-    await begin(tell, part, `${at}=1`, true);
-  }
-  assert.deepEqual([table.rows.length, table.isLoading, table.error], [parts.length, false, null]);
-  table.close();
-});
-
 await should('report a missing topic, and find it later', async ({ client, last, welcome, tell }) => {
   welcome();
   const table = client.table('t');
@@ -125,7 +107,7 @@ await should('report a missing topic, and find it later', async ({ client, last,
 });
 
 await should('end with its client, and refuse wrong options', async ({ client, last, welcome }) => {
-  welcome(['latestRows']);
+  welcome();
   for (const options of [{ keys: 'a' }, { keys: [1] }, { start: 'earliest' }]) assert.throws(() => client.table('t', options), TypeError);
   client.subscribe({ topics: ['t'], start: 'table', onSlow: 'skip' });
   assert.equal(last('subscribeFiltered').onSlow, 'latest');

@@ -15,7 +15,6 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.transaction.BlockingTransaction;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
@@ -183,13 +182,9 @@ public final class Admin {
    *     each key that moves
    */
   public Future<TopicChange> createPartitions(TopicName name, int totalPartitions, boolean force) {
-    // A broker without the feature refuses nothing.
-    return (force ? requests.isSupported(Features.FORCE_PARTITIONS) : Future.succeededFuture(false))
-        .compose(
-            forces ->
-                forces
-                    ? change(id -> new ForcePartitions(id, name.value(), totalPartitions))
-                    : createPartitions(name, totalPartitions));
+    return force
+        ? change(id -> new ForcePartitions(id, name.value(), totalPartitions))
+        : createPartitions(name, totalPartitions);
   }
 
   /**

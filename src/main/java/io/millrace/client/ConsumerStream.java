@@ -224,7 +224,7 @@ final class ConsumerStream implements Connection.Listener {
         token == null ? table.firstStart(subscription) : StartFields.resuming(subscription, token);
     delivery.credit().onNewStream();
     CreditWindow.Grant credit = handover == null ? delivery.moreCredit() : CreditWindow.Grant.NONE;
-    Subscribe message = fields.subscribe(state.streamId(), subscription, settings, broker, credit);
+    Subscribe message = fields.subscribe(state.streamId(), subscription, settings, credit);
     if (group != null) {
       message = group.join(message, broker);
     }

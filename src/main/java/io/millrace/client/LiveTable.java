@@ -47,9 +47,6 @@ public final class LiveTable {
   private static final Logger LOG = LoggerFactory.getLogger(LiveTable.class);
   private static final Backoff BACKOFF = new Backoff(500, 5_000);
 
-  /** The end of the error with which a node of release 0.10.0 refuses a long list. */
-  private static final String LIST_REFUSED = "a query may have 2048 bytes";
-
   /** The errors after which the rows no longer exist, or may no longer be shown. */
   private static final Set<ErrorCode> WITHDRAWALS =
       Set.of(
@@ -89,7 +86,7 @@ public final class LiveTable {
     this.loop = loop;
     this.consumers = consumers;
     this.query = query;
-    load(true);
+    load();
   }
 
   /** The row of a key, which is given as UTF-8. */
@@ -157,7 +154,7 @@ public final class LiveTable {
     } else if (!wanted.equals(query)) {
       query = wanted;
       shown.values().removeIf(row -> !wanted.includes(row.keyText()));
-      load(true);
+      load();
     }
     return ready();
   }
@@ -189,13 +186,10 @@ public final class LiveTable {
     return stopped == null ? Future.succeededFuture() : stopped.close();
   }
 
-  /**
-   * @param sendsKeys false to read all keys, and choose among them here
-   */
-  private synchronized void load(boolean sendsKeys) {
+  private synchronized void load() {
     var _ = stop();
     beginLoading();
-    Load begun = new Load(query, sendsKeys);
+    Load begun = new Load(query);
     load = begun;
     begun.start();
   }
@@ -242,15 +236,13 @@ public final class LiveTable {
    */
   private final class Load implements TableListener {
     private final TableQuery wanted;
-    private final boolean sendsKeys;
     private @Nullable Consumer consumer;
     private Map<RowId, ConsumerRecord> rows = new ConcurrentHashMap<>();
     private @Nullable Throwable lastError;
     private boolean hasFailed;
 
-    Load(TableQuery wanted, boolean sendsKeys) {
+    Load(TableQuery wanted) {
       this.wanted = wanted;
-      this.sendsKeys = sendsKeys;
     }
 
     void start() {
@@ -264,7 +256,7 @@ public final class LiveTable {
           .exceptionHandler(this::onError)
           .endHandler(nothing -> onEnd())
           .handler(this::onRecord)
-          .subscribe((sendsKeys ? wanted : wanted.keys(null)).toSubscription())
+          .subscribe(wanted.toSubscription())
           .onFailure(this::fail);
     }
 
@@ -283,7 +275,7 @@ public final class LiveTable {
       ByteBuffer key = row.key();
       boolean isChange;
       synchronized (LiveTable.this) {
-        if (key == null || !isCurrent() || (!sendsKeys && !wanted.includes(row.keyText()))) {
+        if (key == null || !isCurrent()) {
           return;
         }
         partitions.add(row.partition());
@@ -349,11 +341,6 @@ public final class LiveTable {
       synchronized (LiveTable.this) {
         if (!isCurrent()) {
           return;
-        } else if (sendsKeys
-            && wanted.keys() != null
-            && String.valueOf(failure.getMessage()).endsWith(LIST_REFUSED)) {
-          load(false);
-          return;
         }
         hasFailed = true;
         if (failure instanceof StreamException refusal && WITHDRAWALS.contains(refusal.code())) {
@@ -371,7 +358,7 @@ public final class LiveTable {
     private void retry() {
       synchronized (LiveTable.this) {
         if (load == this) {
-          load(true);
+          load();
         }
       }
     }

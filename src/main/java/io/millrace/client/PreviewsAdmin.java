@@ -2,13 +2,11 @@ package io.millrace.client;
 
 import io.millrace.model.DeletionPreview;
 import io.millrace.model.TopicName;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.CheckUndo;
 import io.millrace.protocol.stream.message.DeletionsForecast;
 import io.millrace.protocol.stream.message.ForecastDeletions;
 import io.millrace.protocol.stream.message.NewStart;
 import io.millrace.protocol.stream.message.PreviewDeletion;
-import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Previewed;
 import io.millrace.protocol.stream.message.TopicPreview;
 import io.millrace.protocol.stream.message.UndoChecked;
@@ -72,21 +70,11 @@ public final class PreviewsAdmin {
   }
 
   private Future<List<DeletionPreview>> ofSettings(String topic, Map<String, String> changes) {
-    return requests
-        .isSupported(Features.DELETION_FORECASTS)
-        .compose(
-            supported ->
-                supported
-                    ? requests.ask(
-                        id -> new ForecastDeletions(id, topic, changes),
-                        true,
-                        DeletionsForecast.class,
-                        PreviewsAdmin::forecast)
-                    : requests.ask(
-                        id -> new PreviewSettings(id, topic, changes),
-                        true,
-                        Previewed.class,
-                        reply -> previews(reply.getTopics())));
+    return requests.ask(
+        id -> new ForecastDeletions(id, topic, changes),
+        true,
+        DeletionsForecast.class,
+        PreviewsAdmin::forecast);
   }
 
   private static List<DeletionPreview> forecast(DeletionsForecast reply) {

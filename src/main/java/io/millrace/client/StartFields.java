@@ -1,12 +1,10 @@
 package io.millrace.client;
 
 import io.millrace.model.config.SettingValues;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
-import io.millrace.protocol.stream.message.Welcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +50,7 @@ record StartFields(
   }
 
   Subscribe subscribe(
-      int streamId,
-      Subscription wanted,
-      SettingValues settings,
-      Welcome broker,
-      CreditWindow.Grant credit) {
+      int streamId, Subscription wanted, SettingValues settings, CreditWindow.Grant credit) {
     boolean isNearest = !settings.isGiven(ConsumerSettings.AUTO_OFFSET_RESET);
     return Subscribe.newBuilder()
         .setStreamId(streamId)
@@ -70,20 +64,18 @@ record StartFields(
         .setLastRecords(lastRecords)
         .setCreditRecords(credit.records())
         .setCreditBytes(credit.bytes())
-        .setOnSlow(onSlow(wanted, broker))
+        .setOnSlow(onSlow(wanted))
         .setOnOutOfRange(
             isNearest ? "nearest" : settings.get(ConsumerSettings.AUTO_OFFSET_RESET).policy())
         .build();
   }
 
   /** A table that skipped to the end would have to begin afresh each time. */
-  private static String onSlow(Subscription wanted, Welcome broker) {
+  private static String onSlow(Subscription wanted) {
     if (!wanted.skipsWhenSlow()) {
       return "wait";
-    } else if (!wanted.isTable()) {
-      return "skip";
     }
-    return broker.getFeatures().contains(Features.LATEST_ROWS) ? "latest" : "wait";
+    return wanted.isTable() ? "latest" : "skip";
   }
 
   /** The same message, with the subscription's condition and paths. */

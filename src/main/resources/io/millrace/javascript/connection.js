@@ -20,8 +20,8 @@ const CROWD_STAGGER_MS = 6_000;
  */
 const AFTER_PAGEHIDE = Object.entries({ visibilitychange: { capture: false }, freeze: { capture: true }, pageshow: { capture: false } });
 
-/** The features that tell a cluster of 0.10.0 or later, which has all the earlier ones too. */
-const REQUIRED_FEATURES = ['startRule', 'storedDisconnects'];
+/** The features that tell a cluster of 0.11.0 or later, which has all the earlier ones too. */
+const REQUIRED_FEATURES = ['latestRows'];
 
 /**
  * @typedef {Record<string, any>} Message
@@ -163,13 +163,10 @@ export class Connection {
     const isDecoded = decode === 'schema';
     /** @param {object} message */
     const send = (message) => this.#send({ ...message, streamId });
-    /** @param {string} feature */
-    const has = (feature) => this.#welcomed?.features.includes(feature) ?? false;
     /** @type {Owner} */
     const owner = new Kind(options, {
       isDecoded: isDecoded || decode === 'json',
       send,
-      has,
       open: (message) => {
         const error = this.#welcomed && tooLarge(sizeOf({ ...message, streamId }), this.#welcomed);
         if (error) return void owner.end(error);
@@ -285,7 +282,7 @@ export class Connection {
       onFound: (socket) => {
         if (REQUIRED_FEATURES.every((feature) => socket.welcome?.features.includes(feature))) return void this.#use(socket);
         socket.close();
-        this.end(new MillraceError('UNSUPPORTED_VERSION', 'this client needs a cluster of release 0.10.0 or later, whose upgrade is finished; upgrade the cluster, or use a client of its release'));
+        this.end(new MillraceError('UNSUPPORTED_VERSION', 'this client needs a cluster of release 0.11.0 or later, whose upgrade is finished; upgrade the cluster, or use a client of its release'));
       },
       onFailed: (error, code) => (isReused && (code === EXPIRED || code === LOGIN_REFUSED) ? this.#connectWithNewTicket() : this.#disconnected(error, code)),
     });

@@ -8,12 +8,9 @@ const CHANGE_MS = 16;
 /** Records that are under way cannot be replaced by later ones, so a table asks for few. */
 const TABLE_CREDIT_BYTES = 64 << 10;
 
-/** The length of a condition, with its lists, that a node of release 0.10.0 takes. */
-const SHORT_CONDITION_BYTES = 2048;
-
 /**
  * @typedef {import('./millrace.js').ReceivedRecord} Row
- * @typedef {{rows: Map<string, Row>, isComplete: boolean, reader?: import('./millrace.js').Reader}} Part one subscription of a table
+ * @typedef {{rows: Map<string, Row>, reader?: import('./millrace.js').Reader}} Load one subscription of a table
  */
 
 /** @type {(text: string) => string} */
@@ -39,29 +36,8 @@ const listedKey = (row) => (typeof row.keyJson === 'string' ? row.keyJson : row.
 /** @type {(keys: unknown) => void} */
 export const requireKeys = (keys) => void (keys == null || requireKind('keys', keys, listOf('strings', TEXT.fits)));
 
-/**
- * The condition of each subscription that some keys need, if one may have so many bytes.
- * @type {(keys: Set<string> | null, where: string | undefined, maxBytes: number) => (string | undefined)[]}
- */
-function conditionsOf(keys, where, maxBytes) {
-  if (!keys) return [where];
-  /** @param {string[]} literals */
-  const toCondition = (literals) => `key IN (${literals})${where?.trim() ? ` AND (${where})` : ''}`;
-  const encoder = new TextEncoder();
-  /** @type {string[][]} */
-  const lists = [];
-  let roomBytes = 0;
-  for (const literal of Array.from(keys, quoted)) {
-    const sizeBytes = encoder.encode(literal).length + 1;
-    if (sizeBytes > roomBytes) {
-      lists.push([]);
-      roomBytes = maxBytes - encoder.encode(toCondition([])).length;
-    }
-    lists[lists.length - 1].push(literal);
-    roomBytes -= sizeBytes;
-  }
-  return lists.map(toCondition);
-}
+/** @type {(keys: Set<string> | null, where: string | undefined) => string | undefined} */
+const conditionOf = (keys, where) => (keys ? `key IN (${Array.from(keys, quoted)})${where?.trim() ? ` AND (${where})` : ''}` : where);
 
 export class LiveTable extends EventTarget {
   #client;
@@ -72,10 +48,9 @@ export class LiveTable extends EventTarget {
 
   /** @type {Set<string> | null} */
   #keys;
-  #conditionBytes = Infinity;
 
-  /** @type {Part[]} */
-  #parts = [];
+  /** @type {Load | null} */
+  #current = null;
 
   /** @type {Map<string, Row> | null} The last complete rows, while it is loading. */
   #kept = new Map();
@@ -122,13 +97,13 @@ export class LiveTable extends EventTarget {
   }
 
   get rows() {
-    return (this.#list ??= this.#shown().flatMap((rows) => [...rows.values()]));
+    return (this.#list ??= [...this.#shown().values()]);
   }
 
   /** @param {string | Uint8Array} key */
   get(key) {
     const ids = Array.from(this.#partitions, (partition) => rowId(partition, typeof key === 'string' ? key : Uint8Array.from(key)));
-    return this.#shown().flatMap((rows) => ids.map((id) => rows.get(id))).find(Boolean);
+    return ids.map((id) => this.#shown().get(id)).find(Boolean);
   }
 
   /** @param {string[] | null} keys */
@@ -158,17 +133,20 @@ export class LiveTable extends EventTarget {
     return 'Table';
   }
 
+  /** @returns {Map<string, Row>} */
   #shown() {
-    return this.#kept ? [this.#kept] : this.#parts.map(({ rows }) => rows);
+    return this.#kept ?? this.#current?.rows ?? new Map();
   }
 
   /** Freezes the rows that are shown. */
   #keep() {
-    return (this.#kept ??= new Map(this.#parts.flatMap(({ rows }) => [...rows])));
+    return (this.#kept ??= new Map(this.#current?.rows));
   }
 
   #stop() {
-    for (const { reader } of this.#parts.splice(0)) reader?.close();
+    const stopped = this.#current;
+    this.#current = null;
+    stopped?.reader?.close();
   }
 
   #beginLoading() {
@@ -188,43 +166,39 @@ export class LiveTable extends EventTarget {
     this.#recovery.cancel();
     this.#beginLoading();
     this.#stop();
-    const conditions = conditionsOf(this.#keys, this.#options.where, this.#conditionBytes);
-    this.#parts = conditions.map(() => ({ rows: new Map(), isComplete: false }));
-    this.#parts.forEach((part, at) => this.#read(part, conditions[at]).catch((error) => this.#parts.includes(part) && this.#fail(error)));
-    if (!conditions.length) queueMicrotask(() => this.#isClosed || this.#onCaughtUp());
+    /** @type {Load} */
+    const load = (this.#current = { rows: new Map() });
+    if (this.#keys?.size === 0) queueMicrotask(() => this.#onCaughtUp(load));
+    else this.#read(load).catch((error) => this.#current === load && this.#fail(error));
   }
 
-  /**
-   * @param {Part} part
-   * @param {string | undefined} where
-   */
-  async #read(part, where) {
+  /** @param {Load} load */
+  async #read(load) {
     const onReset = () => {
-      if (!this.#parts.includes(part)) return;
+      if (this.#current !== load) return;
       this.#beginLoading();
-      Object.assign(part, { rows: new Map(), isComplete: false });
+      load.rows = new Map();
       this.#changed();
     };
-    const onCaughtUp = () => {
-      part.isComplete = true;
-      this.#onCaughtUp();
-    };
+    const onCaughtUp = () => this.#onCaughtUp(load);
+    const where = conditionOf(this.#keys, this.#options.where);
     /** @type {Record<string, any>} */
     const defaults = { onSlow: 'latest', creditBytes: TABLE_CREDIT_BYTES };
-    part.reader = this.#client.subscribe({ ...defaults, ...this.#options, topics: [this.#topic], start: 'table', where, onReset, onCaughtUp });
-    for await (const record of part.reader) {
+    load.reader = this.#client.subscribe({ ...defaults, ...this.#options, topics: [this.#topic], start: 'table', where, onReset, onCaughtUp });
+    for await (const record of load.reader) {
       if (record.key === null) continue;
       this.#partitions.add(record.partition);
-      if (record.value === null) part.rows.delete(rowId(record.partition, listedKey(record)));
-      else part.rows.set(rowId(record.partition, listedKey(record)), record);
+      if (record.value === null) load.rows.delete(rowId(record.partition, listedKey(record)));
+      else load.rows.set(rowId(record.partition, listedKey(record)), record);
       if (!this.#kept) this.#changed();
     }
     onStreamEnd(this.#client, this.#topic);
-    if (this.#parts.includes(part)) this.close();
+    if (this.#current === load) this.close();
   }
 
-  #onCaughtUp() {
-    if (this.#isClosed || !this.#settle || !this.#parts.every(({ isComplete }) => isComplete)) return;
+  /** @param {Load} load */
+  #onCaughtUp(load) {
+    if (this.#current !== load || !this.#settle) return;
     this.#kept = this.error = null;
     this.#settle();
     this.#changed();
@@ -232,11 +206,6 @@ export class LiveTable extends EventTarget {
 
   /** @param {Error} error */
   #fail(error) {
-    const isTooLong = error.name === 'INVALID_REQUEST' && error.message.endsWith(`a query may have ${SHORT_CONDITION_BYTES} bytes`);
-    if (isTooLong && this.#keys && this.#conditionBytes > SHORT_CONDITION_BYTES) {
-      this.#conditionBytes = SHORT_CONDITION_BYTES;
-      return this.#load();
-    }
     this.#beginLoading();
     this.#stop();
     // A refused list takes nothing from what the user may see.

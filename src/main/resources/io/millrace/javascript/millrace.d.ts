@@ -216,7 +216,7 @@ export interface Subscription extends Partial<Versioning> {
   creditBytes?: number;
   /**
    * What a reader gets that falls behind. With wait, the default, it gets every record. With skip, it jumps to the end and onGap is called. With
-   * latest, a table gets only the latest record of each changed key. For a table, skip means latest. Nodes of release 0.10.0 send it every record.
+   * latest, a table gets only the latest record of each changed key. For a table, skip means latest.
    */
   onSlow?: 'wait' | 'skip' | 'latest';
   /** By default, gaps go to console.warn. */

@@ -22,7 +22,6 @@ const MAX_DELAY_MS = 3_650 * 86_400_000;
  * @property {() => void} resume sends the requests that have waited for the stream
  * @property {() => void} forget
  * @property {() => string} clusterId of the server that is connected
- * @property {(feature: string) => boolean} has whether the server that is connected has a feature
  *
  * @typedef {{topic: string, topicId: string, partition: number, first: bigint, last: bigint, deliveryCount: number}} Delivery
  * @typedef {Delivery & {type: string, delayMs?: number}} Item as in the message acknowledge

@@ -160,7 +160,7 @@ export class Reader {
     const isFiltered = where != null || select != null || start === 'table';
     const message = isFiltered ? { type: 'subscribeFiltered', ...this.#options } : { type: 'subscribe', start, ...rest };
     // A table that skipped to the end would have to begin afresh each time.
-    if (this.#table && ['skip', 'latest'].includes(rest.onSlow)) Object.assign(message, { onSlow: this.#stream.has('latestRows') ? 'latest' : 'wait' });
+    if (this.#table && ['skip', 'latest'].includes(rest.onSlow)) Object.assign(message, { onSlow: 'latest' });
     this.#undecodableOfStream = 0;
     this.#owed = { records: 0, bytes: 0 };
     if (this.#table) this.#table.isRestarting = false;

@@ -277,7 +277,13 @@ class ConnectionTest {
 
     // when
     opener.wire.says(
-        new Welcome(1, "cluster", 0, "0.9.0", 1_000, List.of(Features.STORED_DISCONNECTS)));
+        new Welcome(
+            1,
+            "cluster",
+            0,
+            "0.10.0",
+            1_000,
+            List.of(Features.START_RULE, Features.STORED_DISCONNECTS)));
 
     // then
     assertThat(events).containsExactly("a failed UNSUPPORTED_VERSION");

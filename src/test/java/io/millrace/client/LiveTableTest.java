@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.partition.TestBatches;
-import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Gap;
@@ -17,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +27,6 @@ final class LiveTableTest {
 
   private final SimulatedLoop loop = new SimulatedLoop();
   private final List<String> events = new ArrayList<>();
-  private List<String> features =
-      List.of(Features.START_RULE, Features.STORED_DISCONNECTS, Features.LATEST_ROWS);
   private ScriptedBroker broker;
   private long nextOffset;
   private ErrorCode refusal;
@@ -60,7 +56,6 @@ final class LiveTableTest {
 
   private Consumer newConsumer() {
     broker = new ScriptedBroker(loop, this::answer);
-    broker.features = features;
     return new Consumer(
         ConsumerSettings.of(LiveTable.CONSUMER_SETTINGS), loop, broker, new Random(9));
   }
@@ -72,9 +67,6 @@ final class LiveTableTest {
     int id = subscribe.getStreamId();
     if (refusal != null) {
       return refusal(id, refusal, "refused");
-    } else if (String.valueOf(subscribe.getWhere()).length() > 2_048) {
-      return refusal(
-          id, ErrorCode.INVALID_REQUEST, "expected the end, since a query may have 2048 bytes");
     }
     return List.of(new Subscribed(id, List.of(new Position("t", TOPIC_ID, 0, nextOffset, 0))));
   }
@@ -160,22 +152,17 @@ final class LiveTableTest {
   }
 
   @Test
-  void shouldFollowALongListOrNoneOnANodeOfTheLastRelease() {
+  void shouldBeCompleteWithoutRowsForNoKeys() {
     // given
-    features = Features.REQUIRED;
-    List<String> keys = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toList();
+    LiveTable table = open(TableQuery.of("t").keys(List.of("a")));
+    send("a=1");
+    catchUp();
 
     // when
-    LiveTable table = open(TableQuery.of("t").keys(keys));
-    send("k1=1", "other=1");
-    catchUp();
-    List<String> listed = rowsOf(table);
     Future<Void> emptied = table.setKeys(List.of());
     loop.runFor(100);
 
     // then
-    assertThat(subscription().getOnSlow()).isEqualTo("wait");
-    assertThat(listed).containsExactly("k1=1");
     assertThat(emptied.succeeded()).isTrue();
     assertThat(table.rows()).isEmpty();
   }

@@ -17,9 +17,6 @@ import java.util.TreeMap;
 
 /** The nodes' files that would undo a change of the password of admin at their next start. */
 final class AdminPasswordFiles {
-  /** A node of release 0.9.0 or earlier shows this in place of the path. */
-  private static final String HIDDEN = "***";
-
   private AdminPasswordFiles() {}
 
   /** A warning for each such node. A failure is a warning too, since the change may be urgent. */
@@ -38,12 +35,7 @@ final class AdminPasswordFiles {
               if (!file.isEmpty() && !"changed".equals(applies.get(node))) {
                 warnings.add(
                     "at its next start, node %s gives admin the password in %s; write the new password into that file, or set %s=changed"
-                        .formatted(
-                            node,
-                            file.equals(HIDDEN)
-                                ? "its " + SECURITY_ADMIN_PASSWORD_FILE.name()
-                                : file,
-                            SECURITY_ADMIN_PASSWORD_APPLY.name()));
+                        .formatted(node, file, SECURITY_ADMIN_PASSWORD_APPLY.name()));
               }
             });
     report.missing().forEach(node -> warnings.add(unknown("node " + node, "no answer")));

@@ -209,8 +209,8 @@ public final class Features {
   /** The server takes onSlow {@code latest}. */
   public static final String LATEST_ROWS = "latestRows";
 
-  /** The features that tell a cluster of 0.10.0 or later, which has all the earlier ones too. */
-  public static final List<String> REQUIRED = List.of(START_RULE, STORED_DISCONNECTS);
+  /** The features that tell a cluster of 0.11.0 or later, which has all the earlier ones too. */
+  public static final List<String> REQUIRED = List.of(LATEST_ROWS);
 
   private Features() {}
 }
