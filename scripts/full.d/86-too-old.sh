@@ -3,7 +3,7 @@
 # and start again with its old release. Then all nodes are stopped, and started with this build, one of them late.
 # Nothing acknowledged may be lost.
 #
-# Environment: RELEASE (c41b5cb, which is 0.9.0), the commit of the old release; OLD_JAR, its jar (built from the commit if this is not
+# Environment: RELEASE (e30b40a, which is 0.10.0), the commit of the old release; OLD_JAR, its jar (built from the commit if this is not
 # set); RATE (500) values a second; BASE_PORT (25100).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -11,7 +11,7 @@ BASE_PORT=${BASE_PORT:-25100}
 source scripts/lib/local-run.sh
 source scripts/lib/released.sh
 
-readonly RELEASE=${RELEASE:-c41b5cb} TOPIC=upgrade
+readonly RELEASE=${RELEASE:-e30b40a} TOPIC=upgrade
 RELEASED_JAR=${OLD_JAR:-}
 
 is_joined() { is_whole "$1" && cluster_says "$1" '[.brokers[] | select(.fenced | not)] | length == 3'; }

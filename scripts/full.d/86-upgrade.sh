@@ -146,7 +146,7 @@ start_queue
 
 for i in 1 2; do run_as "$current" "$i"; done
 check_defaults '6 7 8 9 10'
-[[ $(pay | jq .idempotencyChecked) == false ]]
+[[ $(pay | jq .idempotencyChecked) == true ]]
 for i in 2 1; do run_as "$RELEASED_JAR" "$i"; done
 check_defaults '11 12 13 14 15'
 for i in 1 2 3; do run_as "$current" "$i"; done

@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 source scripts/lib/local-run.sh
 # shellcheck source=scripts/lib/chart.sh
 source scripts/lib/chart.sh
-readonly BASE_PORT=${BASE_PORT:-23790} RELEASED=e30b40a
+readonly BASE_PORT=${BASE_PORT:-23790} RELEASED=e30b40a # 0.10.0, the last release whose chart is open by default
 readonly ALL=(--values scripts/full.d/programs/containers/values.yaml --set objectStore.url=s3://backups --set objectStore.secret=store
   --set objectStore.endpoint=http://store:9000 --set storage.className=fast --set image.pullSecret=registry --set nodeSelector.disk=ssd
   --set 'settings.group\.share\.auto\.offset\.reset=earliest,settings.tls\.protocols=TLSv1.3,settings.topic\.defaults\.flush\.mode=ack')
@@ -74,12 +74,12 @@ for values in nodes=3 logins.secret=logins; do
   helm install older "$NODES_DIR/released/$CHART" --set "$values" --no-hooks >/dev/null
   helm upgrade older "$CHART" --reuse-values --no-hooks >/dev/null
   helm upgrade older "$CHART" --set "$values" --no-hooks >/dev/null
-  has_variable older MILLRACE_INSECURE_ALLOW || fail "the pods of the last release with $values would not start"
+  has_variable older MILLRACE_INSECURE_ALLOW || fail "the pods of 0.10.0 with $values would not start"
   helm upgrade older "$CHART" "${SECURE[@]}" --no-hooks >/dev/null
   [[ $(helm upgrade older "$CHART" --set 'remove={logins.secret,tls.secret}' --no-hooks 2>&1) == *'--set insecure=true'* ]] || fail 'an upgrade opens a secure cluster'
   helm uninstall older --no-hooks >/dev/null
 done
-say 'an open installation of the last release stays open until it gets its Secrets, and a changed password of admin lasts'
+say 'an open installation of 0.10.0 stays open until it gets its Secrets, and a changed password of admin lasts'
 
 readonly KEPT_VALUES=logins.secret,objectStore.endpoint,objectStore.url,racksFromZones,tls.nodesSecret,tls.secret
 readonly FORGOTTEN="remove={$KEPT_VALUES,group.share.auto.offset.reset,log.retention.ms,tls.protocols,topic.defaults.flush.mode}"

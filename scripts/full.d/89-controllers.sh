@@ -160,7 +160,7 @@ git -c core.autocrlf=false archive --prefix released/ "$RELEASED" packaging scri
 make_image released "$NODES_DIR/released" "$RELEASED_JAR"
 make_image new . target/millrace.jar
 start_kubernetes
-if [[ $1 == upgrade ]]; then install_chart "$NODES_DIR/released/$CHART" released; else install_chart "$CHART" new --set insecure=true; fi
+if [[ $1 == upgrade ]]; then install_chart "$NODES_DIR/released/$CHART" released --set insecure=true; else install_chart "$CHART" new --set insecure=true; fi
 TOPICS=("$TOPIC")
 start_load "$TOPIC" "$(bootstrap 1 2 3)"
 for step in "$@"; do
