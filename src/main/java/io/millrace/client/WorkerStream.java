@@ -350,7 +350,7 @@ final class WorkerStream implements Connection.Listener {
         told.onFailure(
             new StreamException(
                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                "topic '%s' was deleted and created again; with share.auto.offset.reset=latest, or before metadata version 14, the queue may have skipped its first jobs"
+                "topic '%s' was deleted and created again; with share.auto.offset.reset=latest, the queue may have skipped its first jobs"
                     .formatted(each.getTopic())));
       }
     }

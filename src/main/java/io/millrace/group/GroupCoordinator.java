@@ -91,8 +91,6 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
       transactionalCommits.commit(batch, requestId, commit);
     } else if (request instanceof GroupRequest.WriteMarker marker) {
       transactionalCommits.writeMarker(batch, requestId, marker);
-    } else if (request instanceof GroupRequest.FindAddedPartitions find) {
-      batch.reply(requestId, origins.findAdded(batch.image(), find));
     } else if (request instanceof GroupRequest.FindOrigins find) {
       batch.reply(requestId, origins.find(batch, find));
     } else if (request instanceof GroupRequest.NoteDeliveries note) {

@@ -15,7 +15,6 @@ import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
-import io.millrace.model.group.GroupRequest.FindAddedPartitions;
 import io.millrace.model.group.GroupRequest.FindOrigins;
 import io.millrace.model.group.GroupRequest.NoteDeliveries;
 import io.millrace.model.image.ClusterImage;
@@ -200,24 +199,6 @@ final class PartitionOrigins {
       records.forEach(batch::append);
     }
     return error;
-  }
-
-  /** The answer to a node at a metadata version before 14: all that are not old. */
-  GroupReply.AddedPartitions findAdded(ClusterImage image, FindAddedPartitions request) {
-    Past past = new Past(request.groupId(), "");
-    List<TopicPartition> added = new ArrayList<>();
-    for (TopicPartition asked : request.partitions()) {
-      TopicImage topic = image.topic(asked.topic()).orElse(null);
-      if (topic == null) {
-        // The member's node has a newer image, and the member asks again.
-        return new GroupReply.AddedPartitions(
-            GroupError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION), List.of());
-      }
-      if (past.originOf(topic, asked.partition()) != Origin.OLD) {
-        added.add(asked);
-      }
-    }
-    return new GroupReply.AddedPartitions(GroupError.NONE, added);
   }
 
   /**

@@ -203,7 +203,7 @@ export class QueueStream {
     const before = this.#topicIds.get(topic) ?? topicId;
     this.#topicIds.set(topic, topicId);
     if (before === topicId) return;
-    const text = `topic '${topic}' was deleted and created again; with share.auto.offset.reset=latest, or before metadata version 14, the queue may have skipped its first jobs`;
+    const text = `topic '${topic}' was deleted and created again; with share.auto.offset.reset=latest, the queue may have skipped its first jobs`;
     (this.#options.onError ?? console.error)(new MillraceError('UNKNOWN_TOPIC_OR_PARTITION', text, true));
   }
 

@@ -22,6 +22,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GroupAgesTest {
   private static final TopicName OLD = CoordinatorDriver.TOPIC;
@@ -69,13 +71,14 @@ class GroupAgesTest {
         new ConsumerHeartbeat(groupId, member, origin, -1, null, -1, null, null, null, null));
   }
 
-  private GroupReply.AddedPartitions ask(String groupId, TopicName topic) {
+  private GroupReply.Origins ask(String groupId, PartitionId partition) {
     return driver.ask(
-        new GroupRequest.FindAddedPartitions(groupId, List.of(new TopicPartition(topic, 0))));
+        new GroupRequest.FindOrigins(groupId, driver.image().version(), List.of(), "")
+            .of(List.of(partition)));
   }
 
   private boolean isNew(String groupId, TopicName topic) {
-    return !ask(groupId, topic).partitions().isEmpty();
+    return ask(groupId, firstOf(topic)).partitions().getFirst().origin() != Origin.OLD;
   }
 
   @Test
@@ -96,8 +99,9 @@ class GroupAgesTest {
     assertThat(isNew("joined", OLD)).isFalse();
   }
 
-  @Test
-  void shouldOutlastTheOnlyTopicOfAGroupForTheRetentionOfOffsets() {
+  @ParameterizedTest
+  @CsvSource({"0, true", "2, false"})
+  void shouldOutlastTheOnlyTopicOfAGroupForTheRetentionOfOffsets(int moreDays, boolean isKept) {
     // given
     visit("g");
     driver.commit("g", 0, 1);
@@ -107,12 +111,11 @@ class GroupAgesTest {
 
     // when
     create(OLD);
+    driver.advance(moreDays * DAY_MS);
 
     // then
-    assertThat(isNew("g", OLD)).isTrue();
-    driver.advance(2 * DAY_MS);
-    assertThat(isNew("g", OLD)).isFalse();
-    assertThat(driver.keyCount()).isZero();
+    assertThat(driver.keyCount() > 0).isEqualTo(isKept);
+    assertThat(isNew("g", OLD)).isEqualTo(isKept);
   }
 
   @Test
@@ -336,6 +339,7 @@ class GroupAgesTest {
 
   @Test
   void shouldNotGuessTheAgeOfATopicThatItDoesNotKnowYet() {
-    assertThat(ask("g", LATER).error().code()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    assertThat(ask("g", new PartitionId(new TopicId(9, 9), 0)).error().code())
+        .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   }
 }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StartRule.Origin;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
+import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.CommittedOffset;
 import io.millrace.model.group.GroupReply.OffsetsDeleted;
 import io.millrace.model.group.GroupReply.OffsetsFetched;
@@ -16,6 +18,7 @@ import io.millrace.model.group.GroupRequest.Member;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.testing.TestImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -347,10 +350,17 @@ class OffsetsTest {
     assertThat(driver.committed("jobs.requeue")).containsEntry(0, 5L);
   }
 
-  private List<TopicPartition> added(String group) {
+  /** The origins of the partitions 3 and 4. */
+  private List<Origin> origins(String group) {
+    TopicImage topic = driver.image().topic(TOPIC).orElseThrow();
     return driver
-        .ask(new GroupRequest.FindAddedPartitions(group, List.of(partition(3), partition(4))))
-        .partitions();
+        .ask(
+            new GroupRequest.FindOrigins(group, driver.image().version(), List.of(), "")
+                .of(List.of(topic.partitionId(3), topic.partitionId(4))))
+        .partitions()
+        .stream()
+        .map(GroupReply.PartitionOrigin::origin)
+        .toList();
   }
 
   @Test
@@ -372,9 +382,9 @@ class OffsetsTest {
     driver.reload();
 
     // then
-    assertThat(added("old")).containsExactly(partition(4));
-    assertThat(added("new")).isEmpty();
-    assertThat(added("before the upgrade")).containsExactly(partition(4));
+    assertThat(origins("old")).containsExactly(Origin.OLD, Origin.ADDED);
+    assertThat(origins("new")).containsExactly(Origin.OLD, Origin.OLD);
+    assertThat(origins("before the upgrade")).containsExactly(Origin.OLD, Origin.ADDED);
     assertThat(driver.committed("before the upgrade")).hasSize(1).containsEntry(0, 1L);
   }
 }

@@ -18,7 +18,7 @@ public record DiskProbeReport(boolean isQuick) {
 
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Asks one node; fails if it does not answer in time, or runs 0.10.0 or an earlier release. */
+  /** Asks one node; fails if it does not answer in time. */
   public static Future<DiskProbeReport> ask(BusNodeReportClient nodes, NodeId node, DiskHang hang) {
     String about =
         new JsonObject()

@@ -15,14 +15,13 @@ import java.util.Optional;
  *
  * @param writers the clients without a group for which it needs force, described for people
  * @param isComplete false if some of the node's groups were not examined
- * @param details empty from release 0.9.0, which sees fewer kinds of clients
  */
 public record TopicClientsReport(
     List<String> writers,
     List<String> kafkaGroups,
     List<String> orderedQueues,
     boolean isComplete,
-    Optional<Details> details) {
+    Details details) {
   public static final String NAME = "topicClients";
   public static final long WAIT_MS = 4_000;
 
@@ -34,7 +33,9 @@ public record TopicClientsReport(
    * @param warnings the clients for which the split needs no force, described for people
    */
   public record Details(
-      List<String> streamsGroups, List<String> idleGroups, List<String> warnings) {}
+      List<String> streamsGroups, List<String> idleGroups, List<String> warnings) {
+    private static final Details NONE = new Details(List.of(), List.of(), List.of());
+  }
 
   /** A report without details. */
   public TopicClientsReport(
@@ -42,15 +43,15 @@ public record TopicClientsReport(
       List<String> kafkaGroups,
       List<String> orderedQueues,
       boolean isComplete) {
-    this(writers, kafkaGroups, orderedQueues, isComplete, Optional.empty());
+    this(writers, kafkaGroups, orderedQueues, isComplete, Details.NONE);
   }
 
   /** The effect of a split on one of the Kafka groups. */
   public SplitRisk riskOf(String group) {
-    if (details.filter(known -> known.streamsGroups().contains(group)).isPresent()) {
+    if (details.streamsGroups().contains(group)) {
       return SplitRisk.KAFKA_STREAMS;
     }
-    return details.filter(known -> known.idleGroups().contains(group)).isPresent()
+    return details.idleGroups().contains(group)
         ? SplitRisk.KAFKA_GROUP_WITH_IDLE_MEMBER
         : SplitRisk.KAFKA_GROUP;
   }
@@ -73,7 +74,8 @@ public record TopicClientsReport(
                             new Details(
                                 texts(more, "streamsGroups"),
                                 texts(more, "idleGroups"),
-                                texts(more, "warnings")))));
+                                texts(more, "warnings")))
+                    .orElse(Details.NONE)));
   }
 
   /**
@@ -98,24 +100,19 @@ public record TopicClientsReport(
   }
 
   public JsonObject toJson() {
-    JsonObject json =
-        JsonObject.of(
-            "writers",
-            new JsonArray(writers),
-            "kafkaGroups",
-            new JsonArray(kafkaGroups),
-            "orderedQueues",
-            new JsonArray(orderedQueues),
-            "complete",
-            isComplete);
-    details.ifPresent(
-        more ->
-            json.put(
-                "details",
-                new JsonObject()
-                    .put("streamsGroups", new JsonArray(more.streamsGroups()))
-                    .put("idleGroups", new JsonArray(more.idleGroups()))
-                    .put("warnings", new JsonArray(more.warnings()))));
-    return json;
+    return JsonObject.of(
+        "writers",
+        new JsonArray(writers),
+        "kafkaGroups",
+        new JsonArray(kafkaGroups),
+        "orderedQueues",
+        new JsonArray(orderedQueues),
+        "complete",
+        isComplete,
+        "details",
+        new JsonObject()
+            .put("streamsGroups", new JsonArray(details.streamsGroups()))
+            .put("idleGroups", new JsonArray(details.idleGroups()))
+            .put("warnings", new JsonArray(details.warnings())));
   }
 }

@@ -43,8 +43,6 @@ public final class GroupRequestSize {
       size += bytes(commit.commit()) + commit.transactionalId().length();
     } else if (request instanceof GroupRequest.FetchOffsets fetch) {
       size += OBJECT_BYTES * sizeOf(fetch.partitions());
-    } else if (request instanceof GroupRequest.FindAddedPartitions find) {
-      size += OBJECT_BYTES * find.partitions().size();
     } else if (request instanceof GroupRequest.FindOrigins find) {
       size += OBJECT_BYTES * (find.topics().size() + find.partitions().size() + find.ends().size());
       size += find.pattern().length();

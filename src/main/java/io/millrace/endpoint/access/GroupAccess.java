@@ -41,7 +41,6 @@ public final class GroupAccess {
           Map.entry(GroupRequest.CommitOffsets.class, Operation.READ),
           Map.entry(GroupRequest.CommitInTransaction.class, Operation.READ),
           Map.entry(GroupRequest.FetchOffsets.class, Operation.DESCRIBE),
-          Map.entry(GroupRequest.FindAddedPartitions.class, Operation.DESCRIBE),
           Map.entry(GroupRequest.FindOrigins.class, Operation.READ),
           Map.entry(GroupRequest.NoteDeliveries.class, Operation.READ),
           Map.entry(GroupRequest.Describe.class, Operation.DESCRIBE),

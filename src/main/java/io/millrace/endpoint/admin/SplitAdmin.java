@@ -204,22 +204,9 @@ public final class SplitAdmin {
           "writers with message ids: a write from before the split that is retried after it can be"
               + " stored again, or fail with MESSAGE_ID_REUSED");
     }
-    clients
-        .byNode()
-        .forEach(
-            (node, report) ->
-                report
-                    .details()
-                    .ifPresentOrElse(
-                        details -> warnings.addAll(details.warnings()),
-                        () -> all.add(unseenByEarlierRelease(node))));
+    clients.byNode().values().forEach(report -> warnings.addAll(report.details().warnings()));
     limited(List.copyOf(warnings)).forEach(each -> all.add(SplitReport.WARNING + each));
     return all;
-  }
-
-  private static String unseenByEarlierRelease(NodeId node) {
-    return "conditional writers, forwarders, readers of chosen partitions and Kafka Streams on node %s, which runs an earlier release"
-        .formatted(node.value());
   }
 
   private boolean isDown(NodeId node) {

@@ -61,7 +61,6 @@ public final class SessionRouting {
   private boolean isRoute;
   private boolean moves;
   private boolean wantsAncestors;
-  private boolean knowsStartRule;
   private boolean writesTableTokens;
   private long askedAtAgeMs;
 
@@ -213,18 +212,12 @@ public final class SessionRouting {
     moves = features.contains(Features.MOVES);
     wantsAncestors = features.contains(Features.SPLITS);
     writesTableTokens = features.contains(Features.TABLE_TOKENS);
-    knowsStartRule = features.contains(Features.START_RULE);
     onImage();
   }
 
   /** True if the client orders the partitions of split topics in its own buffers. */
   public boolean wantsAncestors() {
     return wantsAncestors;
-  }
-
-  /** True if the client has announced {@link Features#START_RULE}. */
-  public boolean knowsStartRule() {
-    return knowsStartRule;
   }
 
   /** True if the client has announced {@link Features#TABLE_TOKENS}. */

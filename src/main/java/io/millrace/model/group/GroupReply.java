@@ -140,7 +140,7 @@ public sealed interface GroupReply {
   /** One result per partition, in the order of the request. */
   record OffsetsDeleted(GroupError error, List<PartitionResult> partitions) implements GroupReply {}
 
-  /** The partitions that are known to be newer than the group's first commit in their topic. */
+  /** A placeholder that no node sends. Later replies need its position in the union. */
   record AddedPartitions(GroupError error, List<TopicPartition> partitions) implements GroupReply {}
 
   /**

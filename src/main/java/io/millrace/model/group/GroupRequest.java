@@ -233,7 +233,7 @@ public sealed interface GroupRequest<R extends GroupReply> {
       boolean requireStable)
       implements GroupRequest<GroupReply.OffsetsFetched> {}
 
-  /** Asks which of these partitions were added after the group's first commit in their topic. */
+  /** A placeholder that no node sends or answers. Later requests need its position in the union. */
   record FindAddedPartitions(String groupId, List<TopicPartition> partitions)
       implements GroupRequest<GroupReply.AddedPartitions> {}
 

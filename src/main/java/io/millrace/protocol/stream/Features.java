@@ -199,7 +199,8 @@ public final class Features {
 
   /**
    * The server takes onOutOfRange {@code nearest}, and a resume token beside the offsets of a
-   * member. The client sends onOutOfRange {@code latest} only if its user has chosen that.
+   * member. Nodes of 0.11.0 obey onOutOfRange {@code latest} in a new partition only for an Avro
+   * client that announces it.
    */
   public static final String START_RULE = "startRule";
 

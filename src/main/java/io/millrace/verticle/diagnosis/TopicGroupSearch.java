@@ -15,7 +15,6 @@ import io.millrace.model.group.GroupType;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * One search among a node's groups for the Kafka groups and the ordered queues of a topic.
@@ -95,8 +94,7 @@ final class TopicGroupSearch {
         kafkaGroups,
         orderedQueues,
         isComplete,
-        Optional.of(
-            new TopicClientsReport.Details(streamsGroups, idleGroups, texts(clients, false))));
+        new TopicClientsReport.Details(streamsGroups, idleGroups, texts(clients, false)));
   }
 
   private static List<String> texts(List<SplitRisk.Client> clients, boolean needsForce) {

@@ -4,7 +4,6 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
-import io.millrace.endpoint.session.cursor.GapCause;
 import io.millrace.endpoint.session.cursor.LeaderChange;
 import io.millrace.endpoint.session.cursor.StartPosition;
 import io.millrace.endpoint.session.cursor.StreamCursor;
@@ -19,7 +18,6 @@ import io.millrace.model.StartRule.Origin;
 import io.millrace.model.StartRule.Position;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.ResumeToken;
-import io.millrace.protocol.stream.WireFormat;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,22 +50,12 @@ public final class StartResolver {
   private final SharedReads shared;
   private final @Nullable StreamFilter filter;
   private boolean followsPattern;
-
-  /**
-   * True for a Java client before 0.10.0, which skips to the end after a gap unless told not to.
-   */
-  private boolean hasDefaultPolicyOfLatest;
-
   private int truncations;
 
   /** A resolver that counts the records which pass the stream's filter. */
   public StartResolver(RecordStream stream) {
     this(stream.session(), stream.shared, stream.filter());
     followsPattern = stream.cursors.followsPattern();
-    hasDefaultPolicyOfLatest =
-        stream.options.whenOutOfRange() == StreamOptions.OutOfRange.LATEST
-            && session.format() == WireFormat.AVRO
-            && !session.routing.knowsStartRule();
   }
 
   StartResolver(StreamSession session, SharedReads shared, @Nullable StreamFilter filter) {
@@ -150,11 +138,6 @@ public final class StartResolver {
 
   /** If offset 0 is deleted, the first read meets the gap and applies the reader's policy. */
   private Future<Map<PartitionId, StartPosition>> findOffsetZero(List<StreamCursor> cursors) {
-    if (hasDefaultPolicyOfLatest) {
-      return find(new StartSpec.Earliest(), cursors)
-          .onSuccess(
-              found -> found.replaceAll((id, oldest) -> oldest.afterGap(0, GapCause.RETENTION)));
-    }
     Map<PartitionId, StartPosition> positions = new LinkedHashMap<>();
     cursors.forEach(cursor -> positions.put(cursor.partition(), StartPosition.at(0)));
     return Future.succeededFuture(positions);

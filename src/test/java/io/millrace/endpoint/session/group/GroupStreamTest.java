@@ -677,30 +677,6 @@ final class GroupStreamTest {
         .containsExactly("first");
   }
 
-  /** A Java client before 0.10.0 sends that policy by default. */
-  @Test
-  void shouldNotSkipAnAddedPartitionWithDeletedRecordsForADefaultPolicyOfLatest() {
-    // given
-    fixture.broker.publishEpochs();
-    fixture.send(member(1).setStart("latest").setOnOutOfRange("latest").build());
-    fixture.send(new Unsubscribe(1));
-    fixture.broker.growTopic("t", 3);
-    TopicImage grown = fixture.broker.image().topics().iterator().next();
-    fixture.broker.append(grown, 2, "deleted");
-    fixture.broker.append(grown, 2, "kept");
-    fixture.broker.log(grown, 2).start = 1;
-    fixture.transport.take();
-
-    // when
-    fixture.send(member(2).setStart("latest").setOnOutOfRange("latest").build());
-    beats(2);
-
-    // then
-    List<SpecificRecord> messages = fixture.transport.take();
-    assertThat(only(messages, Gap.class)).containsExactly(new Gap(2, "t", 2, 0L, 1L, "retention"));
-    assertThat(SessionFixture.values(only(messages, Records.class))).containsExactly("kept");
-  }
-
   @Test
   void shouldStartAtTheFirstEndsForAMinuteAndLaterReportTheRecordsSinceThem() {
     // given a group that never commits
