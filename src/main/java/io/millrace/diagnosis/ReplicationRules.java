@@ -139,7 +139,8 @@ public final class ReplicationRules {
                 + " failed.")
             .formatted(partition.leader().map(NodeId::toString).orElse("?")),
         ("Repair the disk of that node, then restart it. 'millrace why node %s' shows the error."
-                + " If files are permanently lost or corrupt, 'millrace topic accept-loss %s"
+                + " The restart restores records from the write-ahead log. Only if files are lost or"
+                + " corrupt after it, 'millrace topic accept-loss %s"
                 + " --partition %s' continues without their records.")
             .formatted(
                 partition.leader().map(NodeId::toString).orElse("?"),

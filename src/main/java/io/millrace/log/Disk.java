@@ -3,6 +3,7 @@ package io.millrace.log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The file system as the log uses it. The interface is small enough for tests to simulate a disk,
@@ -35,6 +36,14 @@ public interface Disk {
 
   /** Makes the file names in this directory durable. */
   void syncDirectory(Path directory) throws IOException;
+
+  /**
+   * Drops the bytes of a file that a failed write-back has left only in the page cache, so that
+   * reads show what the disk has. Later writes can then be synced. It promises no durability.
+   *
+   * @return the error of a write-back that no fsync has reported
+   */
+  Optional<IOException> dropCache(Path file) throws IOException;
 
   boolean exists(Path path) throws IOException;
 

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A disk that passes every call to another, for subclasses that add to some of them. */
@@ -44,6 +45,11 @@ public abstract class ForwardingDisk implements Disk {
   @Override
   public void syncDirectory(Path directory) throws IOException {
     disk.syncDirectory(directory);
+  }
+
+  @Override
+  public Optional<IOException> dropCache(Path file) throws IOException {
+    return disk.dropCache(file);
   }
 
   @Override

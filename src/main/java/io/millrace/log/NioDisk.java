@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.model.system.PageCache;
 import io.millrace.model.system.Windows;
 import java.io.File;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +110,11 @@ public final class NioDisk implements Disk {
     try (FileChannel channel = named(directory, () -> FileChannel.open(directory, READING))) {
       channel.force(true);
     }
+  }
+
+  @Override
+  public Optional<IOException> dropCache(Path file) throws IOException {
+    return named(file, () -> PageCache.drop(file));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.UnaryOperator;
@@ -171,6 +172,11 @@ final class WindowsDisk implements Disk {
   @Override
   public synchronized void syncDirectory(Path directory) throws IOException {
     disk.syncDirectory(directory);
+  }
+
+  @Override
+  public Optional<IOException> dropCache(Path file) {
+    return Optional.empty();
   }
 
   @Override

@@ -126,6 +126,7 @@ class ArchitectureTest {
             "NioDisk.syncDirectory",
             "NioDiskFile.sync",
             "NioMetadataDirectory$NioAppendFile.sync",
-            "NioMetadataDirectory.sync");
+            "NioMetadataDirectory.sync",
+            "PageCache.drop");
   }
 }

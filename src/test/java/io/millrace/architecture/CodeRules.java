@@ -189,6 +189,7 @@ final class CodeRules {
           "log.NioDisk",
           "log.NioDiskFile",
           "log.WindowsDisk",
+          "log.directory.FailedSyncs",
           "log.directory.ReclaimingDisk",
           "log.journal.JournaledDisk",
           "metadata.file.NioMetadataDirectory",

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A disk that refuses what Java cannot do on NTFS. It throws errors, because storage code takes
@@ -83,6 +84,11 @@ final class WindowsRules implements Disk {
   @Override
   public void syncDirectory(Path directory) throws IOException {
     disk.syncDirectory(directory);
+  }
+
+  @Override
+  public Optional<IOException> dropCache(Path file) {
+    return Optional.empty();
   }
 
   @Override

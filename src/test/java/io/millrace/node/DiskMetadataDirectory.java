@@ -39,6 +39,11 @@ public record DiskMetadataDirectory(Disk disk, Path path) implements MetadataDir
   }
 
   @Override
+  public void dropCache(String name) throws IOException {
+    disk.dropCache(path.resolve(name));
+  }
+
+  @Override
   public AppendFile append(String name) throws IOException {
     DiskFile file = disk.open(path.resolve(name), true);
     return new AppendFile() {

@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * <p>The running marker holds the boot id of the machine. It does not change until {@code
  * markRunning}: if a process dies during the recovery from a power loss, the next one still knows
  * that this recovery is needed. While a replica {@link #lacksCommitted lacks committed records},
- * the marker holds no boot id, so that any stop of the process counts as a power loss.
+ * and after a failed fsync, the marker holds no boot id, so that any stop of the process counts as
+ * a power loss.
  *
  * <p>Threading: safe from any thread; every method that throws IOException blocks. After an
  * IOException of {@code checkpoint} the state of the disk is unknown, and its partitions go
@@ -64,7 +65,7 @@ public final class DataDirectory implements Closeable {
   private final Trash trash;
   private final KeyHistoryFolder keyHistory;
   private final SpareSpace spareSpace;
-  private final Disk volume;
+  private final FailedSyncs volume;
   private final JournaledDisk guarded;
   private final JournalReplay replay;
   private final Executor syncThreads;
@@ -74,9 +75,13 @@ public final class DataDirectory implements Closeable {
   private boolean running;
 
   private DataDirectory(
-      Disk volume, Path path, HostMachine machine, Closeable lock, Executor syncThreads)
+      Disk device, Path path, HostMachine machine, Closeable lock, Executor syncThreads)
       throws IOException {
-    this.volume = volume;
+    this.volume = new FailedSyncs(device, path);
+    Optional<PreviousStop> marked = RunningMarker.read(volume, path, machine.bootId());
+    if (marked.isPresent()) {
+      UnsyncedFiles.dropOwn(volume, path);
+    }
     this.syncThreads = syncThreads;
     this.guarded = new JournaledDisk(volume);
     this.trash = new Trash(guarded, path);
@@ -96,22 +101,26 @@ public final class DataDirectory implements Closeable {
     this.reserve = reclaiming.reserve();
     this.checkpoints = new Checkpoints(disk, path, partitions, reserve, identity.isPresent());
     this.kept = new KeptDirectories(disk, path, partitions, checkpoints);
-    Optional<PreviousStop> marked = RunningMarker.read(disk, path, machine.bootId());
     Optional<CheckpointFile.State> state = checkpoints.stateAtStart();
     this.replay = new JournalReplay(disk, path, new VersionMark(disk, path), syncThreads);
     boolean wasInUse =
         state.filter(CheckpointFile.State::isInUse).isPresent() || replay.showsCrash();
     this.hadMarker = marked.isPresent();
-    this.previousStop = marked.orElseGet(() -> withoutMarker(wasInUse));
+    PreviousStop stop = marked.orElseGet(() -> withoutMarker(wasInUse));
     this.areLogStartsExact =
         marked.isEmpty() || (state.isPresent() && !RunningMarker.isOfEarlierRelease(disk, path));
     if (reserve.releaseIfDiskIsFull()) {
       LOGGER.warn(
           "the disk is full: starting with the space of {}", path.resolve(ReserveFile.NAME));
     }
-    if (previousStop.needsRecovery() && replay.isNeeded()) {
-      replay.run(partitions.paths(), checkpoints.journalGeneration());
+    if (stop.needsRecovery()) {
+      Map<PartitionId, Path> folders = partitions.paths();
+      Set<Path> dropped = UnsyncedFiles.dropLogEnds(volume, folders, checkpoints, syncThreads);
+      if (replay.isNeeded()) {
+        replay.run(folders, dropped, checkpoints.journalGeneration());
+      }
     }
+    this.previousStop = volume.hadFailed() ? PreviousStop.MACHINE_LOST : stop;
   }
 
   private boolean releaseJournal() {
@@ -260,6 +269,9 @@ public final class DataDirectory implements Closeable {
     checkpoints.noteInUse(true);
     storeIfThereIsRoom();
     RunningMarker.write(disk, path, bootId);
+    if (volume.hasFailed()) {
+      volume.emptyMarker();
+    }
   }
 
   private void storeIfThereIsRoom() throws IOException {
@@ -479,7 +491,7 @@ public final class DataDirectory implements Closeable {
   /**
    * Closes the directory after a clean stop: every log was closed without damage, and these
    * checkpoints have their end offsets. Removes the running marker, unless a replica lacks
-   * committed records, then releases the lock.
+   * committed records or an fsync has failed, then releases the lock.
    */
   public void closeCleanly(Map<PartitionId, PartitionCheckpoint> last) throws IOException {
     last.forEach(checkpoints::note);
@@ -491,11 +503,12 @@ public final class DataDirectory implements Closeable {
   }
 
   private synchronized void removeMarker() throws IOException {
-    if (lacking.isEmpty()) {
+    boolean isClean = lacking.isEmpty() && !volume.hasFailed();
+    if (isClean) {
       checkpoints.noteInUse(false);
     }
     checkpoints.store();
-    if (lacking.isEmpty()) {
+    if (isClean) {
       RunningMarker.remove(disk, path);
     }
   }

@@ -16,8 +16,9 @@ public enum PreviousStop {
    */
   PROCESS_KILLED,
   /**
-   * The machine stopped, or may have: everything that was not fsynced may be missing, and a replica
-   * with flush.mode=async leaves its in-sync replica set before it serves.
+   * The machine stopped, or may have, or a write-back failed: everything that was not fsynced may
+   * be missing, and a replica with flush.mode=async leaves its in-sync replica set before it
+   * serves.
    */
   MACHINE_LOST;
 

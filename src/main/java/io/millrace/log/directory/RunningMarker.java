@@ -65,6 +65,18 @@ final class RunningMarker {
     disk.syncDirectory(directory);
   }
 
+  /**
+   * Removes the boot id from the marker, if there is one. That needs no block, and no fsync: a
+   * reboot says the same.
+   */
+  static void empty(Disk disk, Path directory) throws IOException {
+    if (disk.exists(directory.resolve(FILE))) {
+      try (DiskFile file = disk.open(directory.resolve(FILE), true)) {
+        file.truncate(0);
+      }
+    }
+  }
+
   /** Removes the marker durably, so that a clean stop stays one after a power loss. */
   static void remove(Disk disk, Path directory) throws IOException {
     disk.delete(directory.resolve(FILE));

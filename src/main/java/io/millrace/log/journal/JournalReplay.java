@@ -12,6 +12,7 @@ import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -38,6 +39,7 @@ public final class JournalReplay {
   private final Map<PartitionId, Gap> gaps = new LinkedHashMap<>();
   private final Map<PartitionId, Long> ends = new LinkedHashMap<>();
   private final Map<Path, PartitionId> written = new LinkedHashMap<>();
+  private final Set<Path> dropped = new HashSet<>();
   private JournalState state = new JournalState(0, 0, Stage.IN_USE, Set.of());
   private @Nullable String damage;
   private ReplayLimit limit = new ReplayLimit(0, Set.of());
@@ -52,8 +54,9 @@ public final class JournalReplay {
    * The finding that a partition may lack acknowledged records.
    *
    * @param endOffset the highest that the journal is known to have had; 0 if none is
+   * @param isUnwritten whether the journal has the records, and the disk did not take them
    */
-  public record Gap(String what, long endOffset) {}
+  public record Gap(String what, long endOffset, boolean isUnwritten) {}
 
   public JournalReplay(Disk disk, Path directory, JournalMark mark, Executor syncThreads) {
     this.disk = disk;
@@ -82,10 +85,13 @@ public final class JournalReplay {
    * which a volume can lose while its machine runs on.
    *
    * @param folders the directories of the partitions
+   * @param uncached the files that need no {@link Disk#dropCache} any more
    * @param checkpointed the generation before which the checkpoints know all as void
    */
-  public synchronized void run(Map<PartitionId, Path> folders, OptionalLong checkpointed)
+  public synchronized void run(
+      Map<PartitionId, Path> folders, Set<Path> uncached, OptionalLong checkpointed)
       throws IOException {
+    dropped.addAll(uncached);
     Path statePath = directory.resolve(JournalState.FILE);
     try {
       state = JournalState.read(disk, directory);
@@ -106,16 +112,17 @@ public final class JournalReplay {
     }
     for (Map.Entry<Path, IOException> failed : syncs.run(written.keySet(), this::sync).entrySet()) {
       Path segment = failed.getKey();
-      noteGap(Objects.requireNonNull(written.get(segment)), describe(segment, failed.getValue()));
+      noteUnwritten(Objects.requireNonNull(written.get(segment)), segment, failed.getValue());
     }
+    dropped.clear();
     if (damage != null) {
       for (PartitionId id : state.partitions()) {
         if (folders.containsKey(id)) {
-          gaps.put(id, new Gap(damage, 0));
+          gaps.put(id, new Gap(damage, 0, false));
         }
       }
     }
-    gaps.replaceAll((id, gap) -> new Gap(gap.what(), ends.getOrDefault(id, 0L)));
+    gaps.replaceAll((id, gap) -> new Gap(gap.what(), ends.getOrDefault(id, 0L), gap.isUnwritten()));
   }
 
   private void sync(Path segment) throws IOException {
@@ -161,6 +168,7 @@ public final class JournalReplay {
   private void replay(long generation, Map<PartitionId, Path> folders) throws IOException {
     Path path = JournalFormat.file(directory, generation);
     try (DiskFile file = disk.open(path, false)) {
+      disk.dropCache(path);
       if (limit.allows(generation)) {
         JournalFormat.read(file, generation, entry -> apply(entry, folders.get(entry.partition())));
       } else if (file.size() != JournalFormat.FILE_HEADER_BYTES) {
@@ -201,22 +209,33 @@ public final class JournalReplay {
       if (!written.containsKey(path) && !disk.exists(path)) {
         throw new NoSuchFileException(path.toString());
       }
+      if (dropped.add(path)) {
+        disk.dropCache(path);
+      }
       try (DiskFile file = disk.open(path, true)) {
         long size = file.size();
         if (size < entry.position()) {
-          throw new IOException("it is truncated or stale");
+          noteGap(id, path + " cannot be used (it is truncated or stale)");
+          return;
         }
         restoredBytes += Math.max(0, entry.position() - size + entry.batches().remaining());
         file.write(entry.batches(), entry.position());
         written.put(path, id);
       }
-    } catch (IOException e) {
+    } catch (NoSuchFileException e) {
       noteGap(id, describe(path, e));
+    } catch (IOException e) {
+      noteUnwritten(id, path, e);
     }
   }
 
+  private void noteUnwritten(PartitionId id, Path segment, IOException cause)
+      throws TransientDiskException {
+    gaps.putIfAbsent(id, new Gap(describe(segment, cause), 0, true));
+  }
+
   private void noteGap(PartitionId id, String what) {
-    gaps.putIfAbsent(id, new Gap(what, 0));
+    gaps.putIfAbsent(id, new Gap(what, 0, false));
   }
 
   /**

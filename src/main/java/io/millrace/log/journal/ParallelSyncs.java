@@ -14,14 +14,14 @@ import java.util.concurrent.FutureTask;
  *
  * <p>Threading: safe from any thread that is not one of {@code threads}; blocking.
  */
-record ParallelSyncs(Executor threads) {
+public record ParallelSyncs(Executor threads) {
   /** The fsync of one file. */
-  interface Sync<T> {
+  public interface Sync<T> {
     void run(T file) throws IOException;
   }
 
   /** Waits for all of them, and returns the failures in the order of the files. */
-  <T> Map<T, IOException> run(Collection<T> files, Sync<T> sync) {
+  public <T> Map<T, IOException> run(Collection<T> files, Sync<T> sync) {
     Map<T, FutureTask<T>> tasks = new LinkedHashMap<>();
     for (T file : files) {
       FutureTask<T> task =

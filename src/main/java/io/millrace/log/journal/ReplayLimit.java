@@ -36,6 +36,7 @@ record ReplayLimit(long first, Set<PartitionId> partitions) {
   static Optional<ReplayLimit> read(Disk disk, Path directory) throws TransientDiskException {
     Path file = directory.resolve(FILE);
     try {
+      disk.dropCache(file);
       byte[] bytes = AtomicFile.read(disk, file, JournalState.MAX_BYTES);
       return Optional.of(decode(CheckedFile.unframe(MAGIC, VERSION, ByteBuffer.wrap(bytes))));
     } catch (TransientDiskException e) {

@@ -1,7 +1,9 @@
 package io.millrace.log.segment;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The names of the files in a partition's directory. */
@@ -70,6 +72,25 @@ public final class SegmentFiles {
     return base.isPresent() && next.isPresent()
         ? new long[] {base.getAsLong(), next.getAsLong()}
         : null;
+  }
+
+  /**
+   * The names of the files that are appended to, and may have bytes that were not synced at this
+   * recovery point. The segment that ends there is among them, since its indexes are synced later.
+   */
+  public static List<String> growingFrom(List<String> names, long recoveryPoint) {
+    long first =
+        names.stream()
+            .flatMapToLong(name -> offsetIn(name, LOG_SUFFIX).stream())
+            .filter(base -> base < recoveryPoint)
+            .max()
+            .orElse(0);
+    return names.stream()
+        .filter(
+            name ->
+                Stream.of(LOG_SUFFIX, OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, ABORTED_SUFFIX)
+                    .anyMatch(suffix -> offsetIn(name, suffix).orElse(-1) >= first))
+        .toList();
   }
 
   private static String digits(long offset) {

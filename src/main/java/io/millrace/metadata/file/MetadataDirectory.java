@@ -27,6 +27,18 @@ public interface MetadataDirectory {
   byte[] read(String name) throws IOException;
 
   /**
+   * Drops the bytes of a file that a failed write-back has left only in the page cache, so that
+   * reads show what the disk has. It promises no durability.
+   */
+  void dropCache(String name) throws IOException;
+
+  /** The bytes of a log file that an earlier process wrote, and on which this one may build. */
+  default byte[] readFromDisk(String name) throws IOException {
+    dropCache(name);
+    return read(name);
+  }
+
+  /**
    * Opens a file to append to, creating it if it is missing.
    *
    * @throws DiskFullException if there is no space, or no file can be opened at the moment

@@ -2,6 +2,7 @@ package io.millrace.metadata.file;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.system.PageCache;
 import io.millrace.model.system.ResourceShortage;
 import io.millrace.model.system.SpareSpace;
 import io.millrace.model.system.Windows;
@@ -100,6 +101,12 @@ public final class NioMetadataDirectory implements MetadataDirectory {
   @Override
   public byte[] read(String name) throws IOException {
     return Files.readAllBytes(directory.resolve(name));
+  }
+
+  /** A write-back can fail only for a frame that was never acknowledged, which is then torn. */
+  @Override
+  public void dropCache(String name) throws IOException {
+    PageCache.drop(directory.resolve(name));
   }
 
   @Override

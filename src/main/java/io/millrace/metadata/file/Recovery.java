@@ -117,7 +117,7 @@ final class Recovery {
 
   private FrameFile.Content<Proposal> replay(long firstIndex, boolean isLast) throws IOException {
     String name = FileNames.log(firstIndex);
-    byte[] bytes = directory.read(name);
+    byte[] bytes = directory.readFromDisk(name);
     FrameFile.Content<Proposal> content =
         salvages ? logFile.readIntact(name, bytes) : logFile.read(name, bytes, isLast);
     if (content.firstIndex() != firstIndex || firstIndex > state.index() + 1) {

@@ -61,6 +61,11 @@ public final class WatchedDirectory implements MetadataDirectory {
   }
 
   @Override
+  public void dropCache(String name) throws IOException {
+    files.dropCache(name);
+  }
+
+  @Override
   public AppendFile append(String name) throws IOException {
     if (LOG.matcher(name).matches()) {
       // The previous process may have ended between a rename and the sync of that name.

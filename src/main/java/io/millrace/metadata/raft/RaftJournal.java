@@ -76,7 +76,7 @@ final class RaftJournal implements AutoCloseable {
       return List.of();
     }
     String name = name(numbers.get(numbers.size() - 1));
-    byte[] bytes = directory.read(name);
+    byte[] bytes = directory.readFromDisk(name);
     return (toDamage ? frames(self).readIntact(name, bytes) : frames(self).read(name, bytes, true))
         .items();
   }
@@ -123,7 +123,7 @@ final class RaftJournal implements AutoCloseable {
   }
 
   private FrameFile.Content<RaftRecord> read() throws IOException {
-    return frames.read(name(number), directory.read(name(number)), true);
+    return frames.read(name(number), directory.readFromDisk(name(number)), true);
   }
 
   /** The records that were found at the opening, in order. */

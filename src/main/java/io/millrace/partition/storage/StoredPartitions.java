@@ -13,6 +13,7 @@ import io.millrace.log.directory.KeptDirectories.Kept;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
 import io.millrace.log.directory.PreviousStop;
+import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.segment.ClosedLogs;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.LogSurvey;
@@ -392,6 +393,11 @@ public final class StoredPartitions {
     find(id, name, image, self, !isAdded);
     Optional<String> loss = losses.describe(id, name);
     if (loss.isPresent() && !isAdded && !(isOut && partition.leader().isPresent())) {
+      JournalReplay.Gap gap = directory.replay().gaps().get(id);
+      if (gap != null && gap.isUnwritten()) {
+        throw new IOException(
+            gap.what() + "; keep write-journal.*, which has its newest records for the next start");
+      }
       throw new LostRecordsException(
           ("%s; %sput the files back and restart, or give the records up with 'millrace topic"
                   + " accept-loss %s --partition %d'")

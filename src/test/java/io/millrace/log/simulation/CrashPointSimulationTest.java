@@ -53,6 +53,25 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  void shouldKeepEveryPromiseWhicheverFsyncFails() throws IOException {
+    // given
+    World untroubled = World.empty(new SimulatedDisk());
+    Workload.script(untroubled);
+    CrashPoints failures = new CrashPoints(SEEDS, 1, Long.MAX_VALUE, operation -> false);
+
+    // when
+    for (DiskOperation operation : untroubled.disk.operations()) {
+      if (operation.kind() == DiskOperation.Kind.SYNC
+          && operation.number() % Seeds.sample(3, 1) == 0) {
+        failures.runWithFailedSync(operation.number(), operation.number() % 2 == 0);
+      }
+    }
+
+    // then
+    assertThat(failures.restarts).isGreaterThan(50);
+  }
+
+  @Test
   @LongRun
   void shouldMissEverySyncThatIsLeftOut() throws IOException {
     // given

@@ -1,5 +1,9 @@
 package io.millrace.log.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.millrace.log.directory.PreviousStop;
 import io.millrace.log.simulation.Loss.Fate;
 import java.io.IOException;
 import java.util.Arrays;
@@ -18,6 +22,9 @@ import java.util.function.Predicate;
 final class CrashPoints {
   /** Only the process dies, and the machine runs on. */
   private static final Loss KILLED = new Loss(Fate.KEPT, Fate.KEPT);
+
+  /** The write-back of all unsynced bytes fails, and then the process dies. */
+  private static final Loss UNWRITTEN = new Loss(Fate.DROPPED, Fate.KEPT);
 
   private final int seeds;
   private final Predicate<DiskOperation> ignoredSyncs;
@@ -66,6 +73,24 @@ final class CrashPoints {
     }
   }
 
+  /**
+   * Lets an fsync of the script fail. The process then stops, the disk is repaired, and a new
+   * process works on until it dies.
+   */
+  void runWithFailedSync(long number, boolean stopsInOrder) throws IOException {
+    World world = World.empty(emptyDisk());
+    world.disk.failWhen(operation -> operation.number() == number);
+    Throwable failure = catchThrowable(() -> Workload.script(world));
+    if (failure != null) {
+      assertThat(failure).hasMessageContaining("Input/output error");
+      DiskOperation failed = world.disk.operations().get((int) number - 1);
+      if (stopsInOrder) {
+        world.stopAfterFailure();
+      }
+      crash(world, failed, UNWRITTEN, 1);
+    }
+  }
+
   private SimulatedDisk emptyDisk() {
     SimulatedDisk disk = new SimulatedDisk();
     disk.ignoreSyncs(ignoredSyncs);
@@ -94,7 +119,8 @@ final class CrashPoints {
 
   private void crashEveryWay(World world, DiskOperation operation) {
     crashAt = world.disk.operations().size();
-    List<Loss> losses = List.of(KILLED, Loss.ALL_DROPPED, Loss.NAMES_DROPPED, Loss.BYTES_DROPPED);
+    List<Loss> losses =
+        List.of(KILLED, UNWRITTEN, Loss.ALL_DROPPED, Loss.NAMES_DROPPED, Loss.BYTES_DROPPED);
     for (Loss loss : rotatesLosses ? LogCrashes.inTurn(losses, operation) : losses) {
       crash(world, operation, loss, 0);
     }
@@ -120,8 +146,7 @@ final class CrashPoints {
 
   /** The world after a crash, opened and checked. */
   private World restart(World world, Loss loss, long seed, String boot) throws IOException {
-    boolean powerLost = loss != KILLED;
-    String bootId = powerLost ? world.bootId() + boot : world.bootId();
+    String bootId = loss == KILLED || loss == UNWRITTEN ? world.bootId() : world.bootId() + boot;
     SimulatedDisk left = crashed(world.disk, loss, seed);
     if (seed % 3 == 0) {
       left = interruptRecovery(world, left, bootId, loss, seed);
@@ -129,7 +154,10 @@ final class CrashPoints {
     World after = world.on(left, bootId, seed % 2 == 0);
     after.disk.observe(this::noteSync);
     restarts++;
-    Verification.verify(after, powerLost);
+    Verification.verify(after, loss != KILLED);
+    if (!bootId.equals(world.bootId())) {
+      assertThat(after.directory().previousStop()).isNotEqualTo(PreviousStop.PROCESS_KILLED);
+    }
     return after;
   }
 
@@ -138,7 +166,8 @@ final class CrashPoints {
       World world, SimulatedDisk disk, String bootId, Loss loss, long seed) throws IOException {
     World recovering = world.on(disk, bootId, true);
     disk.observe(this::noteSync);
-    disk.stopAt(1 + new SplittableRandom(seed).nextInt(6));
+    // Linux reports a failed write-back once, so the process must live to note it.
+    disk.stopAt((loss == UNWRITTEN ? 2 : 1) + new SplittableRandom(seed).nextInt(6));
     try {
       recovering.open();
     } catch (PowerLossError stopped) {
@@ -147,8 +176,12 @@ final class CrashPoints {
     return crashed(disk, loss, seed);
   }
 
-  private SimulatedDisk crashed(SimulatedDisk disk, Loss loss, long seed) {
-    SimulatedDisk left = loss == KILLED ? disk.afterKill() : disk.afterPowerLoss(loss, seed);
+  private SimulatedDisk crashed(SimulatedDisk disk, Loss loss, long seed) throws IOException {
+    SimulatedDisk left =
+        loss == KILLED || loss == UNWRITTEN ? disk.afterKill() : disk.afterPowerLoss(loss, seed);
+    if (loss == UNWRITTEN) {
+      left.failWriteBacks();
+    }
     left.ignoreSyncs(ignoredSyncs);
     return left;
   }

@@ -189,6 +189,7 @@ final class JournalCrashes {
     long operations = disk.operations().size();
     try {
       restart(disk.afterKill(), "first");
+      restart(disk.afterKill().failWriteBacks(), "first");
       restart(disk.afterPowerLoss(Loss.ALL_DROPPED, 0), "second");
       restart(disk.afterPowerLoss(Loss.BYTES_DROPPED, 0), "second");
       for (int seed = 0; seed < seeds; seed++) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -60,6 +61,20 @@ public final class SimulatedDisk implements Disk {
   /** The disk after the process was killed: nothing is lost, and nothing is safer than it was. */
   public synchronized SimulatedDisk afterKill() {
     return new SimulatedDisk(root.copy(new IdentityHashMap<>()));
+  }
+
+  /** Fails the write-back of all unsynced bytes, as a thin volume does whose pool is full. */
+  public synchronized SimulatedDisk failWriteBacks() throws IOException {
+    for (Path file : files(Path.of("/"))) {
+      fileAt(file).failWriteBack();
+    }
+    return this;
+  }
+
+  @Override
+  public synchronized Optional<IOException> dropCache(Path file) throws IOException {
+    fileAt(file).dropCache();
+    return fileAt(file).takeError();
   }
 
   /** All operations so far, in order. */
@@ -345,6 +360,7 @@ public final class SimulatedDisk implements Disk {
     StackWalker.StackFrame frame = frames.next();
     while (frame.getClassName().startsWith(HERE)
         || frame.getClassName().contains(".ForwardingDisk")
+        || frame.getClassName().contains(".FailedSyncs")
         || frame.getClassName().contains(".JournaledDisk")) {
       frame = frames.next();
     }

@@ -9,6 +9,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** An open file of the simulated disk; the file lives on while it is open, whatever its name. */
 final class SimulatedDiskFile implements DiskFile {
@@ -71,6 +72,10 @@ final class SimulatedDiskFile implements DiskFile {
     synchronized (disk) {
       checkOpen();
       disk.sync(Kind.SYNC, path, file::sync, file::loseUnsynced);
+      Optional<IOException> earlier = file.takeError();
+      if (earlier.isPresent()) {
+        throw earlier.get();
+      }
     }
   }
 

@@ -1,9 +1,12 @@
 package io.millrace.log.simulation;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -15,6 +18,14 @@ final class SimulatedFile implements SimulatedNode {
   private byte[] present;
   private int presentSize;
   private final List<Change> unsynced = new ArrayList<>();
+
+  /** The sectors of failed write-backs: reads show them, and no sync writes them. */
+  private final BitSet lost = new BitSet();
+
+  /** Those of them that the disk never had. On ext4 with Linux 6.18, no write repairs them. */
+  private final BitSet unallocated = new BitSet();
+
+  private boolean hasUnreportedError;
 
   /** Bytes written at a position, or, with none, the size that the file was cut to. */
   private record Change(int position, byte @org.jspecify.annotations.Nullable [] bytes) {}
@@ -53,6 +64,8 @@ final class SimulatedFile implements SimulatedNode {
     System.arraycopy(bytes, 0, present, (int) position, bytes.length);
     presentSize = Math.max(presentSize, end);
     unsynced.add(new Change((int) position, bytes));
+    lost.clear((int) position / SECTOR_BYTES, Math.ceilDiv(end, SECTOR_BYTES));
+    lost.or(unallocated);
   }
 
   void truncate(long size) {
@@ -60,11 +73,13 @@ final class SimulatedFile implements SimulatedNode {
       Arrays.fill(present, (int) size, presentSize, (byte) 0);
       presentSize = (int) size;
       unsynced.add(new Change((int) size, null));
+      lost.clear(Math.ceilDiv(presentSize, SECTOR_BYTES), Integer.MAX_VALUE);
+      unallocated.and(lost);
     }
   }
 
   void sync() {
-    durable = presentBytes();
+    durable = withoutLost(presentBytes());
     unsynced.clear();
   }
 
@@ -73,7 +88,52 @@ final class SimulatedFile implements SimulatedNode {
    * they are gone once the machine stops.
    */
   void loseUnsynced() {
+    for (Change change : unsynced) {
+      if (change.bytes() == null) {
+        durable = Arrays.copyOf(durable, Math.min(durable.length, change.position()));
+      } else if (change.bytes().length > 0) {
+        int end = change.position() + change.bytes().length;
+        lost.set(change.position() / SECTOR_BYTES, Math.ceilDiv(end, SECTOR_BYTES));
+      }
+    }
     unsynced.clear();
+    lost.stream()
+        .filter(sector -> Arrays.equals(durableSector(sector), new byte[SECTOR_BYTES]))
+        .forEach(unallocated::set);
+  }
+
+  /** The same in the background; the next sync, of whichever process, reports it. */
+  void failWriteBack() {
+    hasUnreportedError |= unsynced.stream().anyMatch(change -> change.bytes() != null);
+    loseUnsynced();
+  }
+
+  Optional<IOException> takeError() {
+    boolean hadError = hasUnreportedError;
+    hasUnreportedError = false;
+    return hadError
+        ? Optional.of(new IOException("Input/output error (simulated) of a write-back"))
+        : Optional.empty();
+  }
+
+  void dropCache() {
+    present = withoutLost(presentBytes());
+    lost.clear();
+    unallocated.clear();
+  }
+
+  private byte[] durableSector(int sector) {
+    int from = Math.min(sector * SECTOR_BYTES, durable.length);
+    return Arrays.copyOfRange(durable, from, from + SECTOR_BYTES);
+  }
+
+  private byte[] withoutLost(byte[] bytes) {
+    for (int sector : lost.stream().toArray()) {
+      int from = Math.min(sector * SECTOR_BYTES, bytes.length);
+      int count = Math.min(SECTOR_BYTES, bytes.length - from);
+      System.arraycopy(durableSector(sector), 0, bytes, from, count);
+    }
+    return bytes;
   }
 
   byte[] presentBytes() {
@@ -93,8 +153,8 @@ final class SimulatedFile implements SimulatedNode {
     return new SimulatedFile(
         switch (loss.bytes()) {
           case DROPPED -> durable.clone();
-          case KEPT -> presentBytes();
-          case RANDOM -> torn(random);
+          case KEPT -> withoutLost(presentBytes());
+          case RANDOM -> withoutLost(torn(random));
         });
   }
 
@@ -104,6 +164,9 @@ final class SimulatedFile implements SimulatedNode {
     copy.present = present.clone();
     copy.presentSize = presentSize;
     copy.unsynced.addAll(unsynced);
+    copy.lost.or(lost);
+    copy.unallocated.or(unallocated);
+    copy.hasUnreportedError = hasUnreportedError;
     return copy;
   }
 

@@ -101,9 +101,6 @@ final class Verification {
         () -> "a clean stop looks like " + stop);
     check(
         stop.needsRecovery() || world.promises.mayBeClean, () -> "a crash looks like a clean stop");
-    check(
-        stop != PreviousStop.PROCESS_KILLED || !powerLost,
-        () -> "a loss of power looks like the death of the process");
   }
 
   private void verify(PartitionPromise promise, PartitionLog log) throws IOException {

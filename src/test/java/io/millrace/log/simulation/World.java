@@ -1,5 +1,7 @@
 package io.millrace.log.simulation;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import io.millrace.log.AppendOutcome;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
@@ -113,7 +115,7 @@ final class World {
     boolean known = !checkpoint.equals(PartitionCheckpoint.NONE);
     return SegmentedLog.open(
         new OpenRequest(
-            disk,
+            directory.disk(),
             partition.path(),
             partition.name(),
             partition.id().topicId(),
@@ -316,6 +318,14 @@ final class World {
     directory.closeCleanly(last);
     promises.mustBeClean = true;
     logs.clear();
+  }
+
+  /** The same after a failed step. A log that cannot be closed makes the stop unclean. */
+  void stopAfterFailure() throws IOException {
+    if (directory != null
+        && logs.values().stream().allMatch(log -> catchThrowable(log.close()::run) == null)) {
+      directory.closeCleanly(Map.of());
+    }
   }
 
   /** The next process on what the last one left in order, on a disk that is full at first. */

@@ -153,7 +153,7 @@ class CrashTest {
   }
 
   @Test
-  void shouldKeepWhatItShowedAfterAKillWhenThePowerGoesNext() throws IOException {
+  void shouldKeepWhatItShowedAfterAKillOrAFailedWriteBackWhenThePowerGoesNext() throws IOException {
     assertThat(lostAfterKillAndPowerLoss(what -> false)).isZero();
   }
 
@@ -261,14 +261,17 @@ class CrashTest {
       SimulatedDirectory directory = new SimulatedDirectory();
       directory.stopAtCall(call);
       new Life().run(directory, call);
-      SimulatedDirectory killed = directory.afterKill();
-      killed.ignoreSyncs(ignoredSyncs);
-      long shown =
-          FileMetadataLog.open(killed, SETTINGS, Runnable::run, Runnable::run).recovered().index();
-      SimulatedDirectory after = killed.afterPowerLoss(new SplittableRandom(call));
-      long left =
-          FileMetadataLog.open(after, SETTINGS, Runnable::run, Runnable::run).recovered().index();
-      lost += left < shown ? 1 : 0;
+      for (var killed : List.of(directory.afterKill(), directory.afterFailedWriteBack())) {
+        killed.ignoreSyncs(ignoredSyncs);
+        long shown =
+            FileMetadataLog.open(killed, SETTINGS, Runnable::run, Runnable::run)
+                .recovered()
+                .index();
+        SimulatedDirectory after = killed.afterPowerLoss(new SplittableRandom(call));
+        long left =
+            FileMetadataLog.open(after, SETTINGS, Runnable::run, Runnable::run).recovered().index();
+        lost += left < shown ? 1 : 0;
+      }
     }
     return lost;
   }

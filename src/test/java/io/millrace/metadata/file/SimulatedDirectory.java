@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +25,30 @@ public final class SimulatedDirectory implements MetadataDirectory {
     byte[] now = new byte[0];
     byte[] durable = new byte[0];
 
+    /** The bytes of a failed write-back: reads show them, and no sync writes them. */
+    final BitSet lost = new BitSet();
+
     Content copy() {
       Content copy = new Content();
       copy.now = now;
       copy.durable = durable;
+      copy.lost.or(lost);
       return copy;
     }
 
+    void dropCache() {
+      now = withoutLost();
+      lost.clear();
+    }
+
+    byte[] withoutLost() {
+      byte[] bytes = now.clone();
+      lost.stream().forEach(position -> bytes[position] = 0);
+      return bytes;
+    }
+
     void afterPowerLoss(RandomGenerator random) {
+      dropCache();
       if (!Arrays.equals(now, durable)) {
         int size = random.nextBoolean() ? now.length : random.nextInt(now.length + 1);
         byte[] left = Arrays.copyOf(durable, Math.max(size, Math.min(durable.length, now.length)));
@@ -152,6 +169,18 @@ public final class SimulatedDirectory implements MetadataDirectory {
     return next;
   }
 
+  /** The same, after the write-back of all unsynced bytes has failed as on Linux 6.18. */
+  public SimulatedDirectory afterFailedWriteBack() {
+    SimulatedDirectory next = afterKill();
+    for (Content content : next.names.values()) {
+      int first = Arrays.mismatch(content.now, content.durable);
+      if (first >= 0) {
+        content.lost.set(first, content.now.length);
+      }
+    }
+    return next;
+  }
+
   /** The machine lost power. */
   public SimulatedDirectory afterPowerLoss(RandomGenerator random) {
     SimulatedDirectory next = afterKill();
@@ -207,6 +236,11 @@ public final class SimulatedDirectory implements MetadataDirectory {
       throw new FileNotFoundException(name);
     }
     return content.now.clone();
+  }
+
+  @Override
+  public void dropCache(String name) {
+    names.get(name).dropCache();
   }
 
   @Override
@@ -292,12 +326,13 @@ public final class SimulatedDirectory implements MetadataDirectory {
     public void truncate(long sizeBytes) throws IOException {
       call();
       content.now = Arrays.copyOf(content.now, Math.min((int) sizeBytes, content.now.length));
+      content.lost.clear(content.now.length, Integer.MAX_VALUE);
     }
 
     @Override
     public void sync() throws IOException {
       if (syncs(name)) {
-        content.durable = content.now;
+        content.durable = content.withoutLost();
       }
     }
 

@@ -147,7 +147,7 @@ class RaftCrashTest {
   }
 
   @Test
-  void shouldKeepWhatItShowedAfterAKillWhenThePowerGoesNext() {
+  void shouldKeepWhatItShowedAfterAKillOrAFailedWriteBackWhenThePowerGoesNext() {
     assertThat(lostAfterKillAndPowerLoss(what -> false)).isZero();
   }
 
@@ -297,11 +297,12 @@ class RaftCrashTest {
       SimulatedDirectory directory = new SimulatedDirectory();
       directory.stopAtCall(call);
       new Life().run(directory);
-      SimulatedDirectory killed = directory.afterKill();
-      killed.ignoreSyncs(ignoredSyncs);
-      long shown = last(killed);
-      long left = last(killed.afterPowerLoss(new SplittableRandom(call)));
-      lost += left < shown ? 1 : 0;
+      for (var killed : List.of(directory.afterKill(), directory.afterFailedWriteBack())) {
+        killed.ignoreSyncs(ignoredSyncs);
+        long shown = last(killed);
+        long left = last(killed.afterPowerLoss(new SplittableRandom(call)));
+        lost += left < shown ? 1 : 0;
+      }
     }
     return lost;
   }
