@@ -8,6 +8,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.transaction.BlockingTransaction;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.DescribeSplits;
@@ -70,6 +71,11 @@ final class AdminRequests {
     @Override
     public boolean needsCluster() {
       return false;
+    }
+
+    @Override
+    public List<String> features() {
+      return List.of(Features.AUTOMATIC_SETTINGS);
     }
   }
 

@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.model.config.SettingScope;
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingsReport;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AlterSettings;
 import io.millrace.protocol.stream.message.DescribeSettings;
 import io.millrace.protocol.stream.message.SettingDescription;
@@ -84,5 +85,10 @@ public final class SettingsAdmin {
         value.getValue(),
         SettingSource.valueOf(value.getSource()),
         value.getOrigin());
+  }
+
+  /** Whether topics have {@code automatic.settings}, which needs metadata version 16. */
+  public Future<Boolean> marksAutomaticSettings() {
+    return requests.isSupported(Features.AUTOMATIC_SETTINGS);
   }
 }

@@ -123,6 +123,7 @@ public record DiskStatus(
         evidence,
         "Enlarge the disk, or delete records. Writes resume within seconds. A lower retention.ms or retention.bytes frees only whole segments"
             + " (segment.bytes, 1 GiB by default), and retention.bytes never frees a partition's newest one."
+            + " A message.id.window.ms that you have set keeps the segments of that time; an automatic window yields once the disk is 90 % full."
             + largest.stream()
                 .findFirst()
                 .map(

@@ -169,6 +169,15 @@ public record Problem(
         "a topic does not check Idempotency-Key", "topics do not check Idempotency-Key"),
     LOCAL_RETENTION_UNUSED(
         "a topic ignores its local retention", "topics ignore their local retention"),
+    ROWS_EXPIRE(
+        "the default retention deletes a table's rows",
+        "tables lose rows to the default retention"),
+    JOBS_EXPIRE(
+        "the default retention does not wait for a queue",
+        "queues can lose jobs to the default retention"),
+    TABLE_RETENTION_UNCONFIRMED(
+        "a table does not follow the default retention",
+        "tables do not follow the default retention"),
     LOG_DOWNLOAD("a replica is downloading its log", "replicas are downloading their logs"),
     DRAINING("a node is being drained", "nodes are being drained"),
     MOVING("a topic's replicas are moving", "topics' replicas are moving"),
@@ -212,6 +221,9 @@ public record Problem(
               || this == FEW_PARTITIONS
               || this == KEY_SCANS
               || this == LOCAL_RETENTION_UNUSED
+              || this == ROWS_EXPIRE
+              || this == JOBS_EXPIRE
+              || this == TABLE_RETENTION_UNCONFIRMED
               || this == MESSAGE_IDS_UNCHECKED
               || this == LOG_DOWNLOAD
               || this == DRAINING

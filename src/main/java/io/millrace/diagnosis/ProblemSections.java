@@ -43,7 +43,10 @@ public final class ProblemSections {
           at(
               "operate/configuration.html#topic-defaults",
               Kind.RETENTION_DIFFERS,
-              Kind.RETENTION_UNCONFIRMED),
+              Kind.RETENTION_UNCONFIRMED,
+              Kind.ROWS_EXPIRE,
+              Kind.JOBS_EXPIRE,
+              Kind.TABLE_RETENTION_UNCONFIRMED),
           new Section("operate/deleting-data.html#a-deleted-topic", List.of(TOPIC_DELETED)),
           at("operate/erasing-records.html#when-the-bytes-are-gone", Kind.ERASURE_BLOCKED),
           at("operate/listeners.html#troubleshooting", Kind.ADVERTISED_ADDRESS),

@@ -5,12 +5,13 @@ import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.AutomaticSettings;
 import io.millrace.model.config.GroupSettings;
 import io.millrace.model.config.OwnGroupSettings;
-import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.NodeSettings;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -31,7 +32,9 @@ final class GroupSettingRules {
     SettingValues now = state.cluster().group(groupId).settings();
     Map<String, String> changes;
     try {
-      changes = now.effective(OwnShareSettings.completed(now, requested));
+      Map<String, String> all = new HashMap<>(requested);
+      all.putAll(AutomaticSettings.OF_QUEUES.change(now, requested, List.of()));
+      changes = now.effective(all);
       OwnGroupSettings.check(broker.ofGroup(new GroupImage(groupId, now.with(changes))));
     } catch (StreamException e) {
       return new Deny<>(e.code(), String.valueOf(e.getMessage()));

@@ -4,16 +4,19 @@ import io.millrace.metadata.MetadataRecord.MetadataVersionRaised;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.Feature;
+import io.millrace.model.config.AutomaticSettings;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.TableRetention;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.QuorumImage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,11 +148,33 @@ final class MaintenanceRules {
             && image.withMetadataVersion(version).supports(Feature.QUEUE_RETENTION)
             && image.topics().stream().anyMatch(topic -> !topic.isInternal())
             && settings.levels(waits).get(0).source() == SettingSource.DEFAULT;
-    return wouldWait
-        ? List.of(
-            raised,
-            new MetadataRecord.BrokerSettingsChanged(Optional.empty(), Map.of(waits.name(), "0")))
-        : List.of(raised);
+    List<MetadataRecord> records = new ArrayList<>(List.of(raised));
+    if (wouldWait) {
+      records.add(
+          new MetadataRecord.BrokerSettingsChanged(Optional.empty(), Map.of(waits.name(), "0")));
+    }
+    if (!image.supports(Feature.AUTOMATIC_SETTINGS) && Feature.AUTOMATIC_SETTINGS.isIn(version)) {
+      records.addAll(markWaitsForQueues(image));
+    }
+    return records;
+  }
+
+  /**
+   * Marks each queue.retention.ms that is as earlier releases stored it, since its pruning would
+   * delete jobs. The mark changes nothing else for that setting.
+   */
+  private List<MetadataRecord> markWaitsForQueues(ClusterImage image) {
+    Map<String, String> stored =
+        Map.of(
+            TopicSettings.QUEUE_RETENTION_MS.name(),
+            Long.toString(settings.get(LogSettings.QUEUE_AUTO_RETENTION_MS)));
+    return image.topics().stream()
+        .filter(topic -> topic.settings().given().entrySet().containsAll(stored.entrySet()))
+        .<MetadataRecord>map(
+            topic ->
+                new MetadataRecord.TopicSettingsChanged(
+                    topic.id(), AutomaticSettings.OF_TOPICS.marked(topic.settings(), stored)))
+        .toList();
   }
 
   /**
@@ -163,7 +188,8 @@ final class MaintenanceRules {
             .filter(topic -> topic.readOnlyMirror().isEmpty())
             .<MetadataRecord>map(
                 topic ->
-                    new MetadataRecord.TopicSettingsChanged(topic.id(), TableRetention.UNLIMITED))
+                    new MetadataRecord.TopicSettingsChanged(
+                        topic.id(), topic.automaticChange(image, TableRetention.UNLIMITED)))
             .toList();
     return records.isEmpty() || new ClusterRetention(image).hasGivenRetentionMs()
         ? none()

@@ -1,10 +1,12 @@
 package io.millrace.metadata;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.AutomaticIdWindow;
+import io.millrace.model.config.AutomaticSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.config.RequestSizes;
@@ -16,7 +18,10 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Validation of topic settings that depends on more than the setting itself: on other settings of
@@ -43,7 +48,10 @@ final class TopicSettingRules {
     if (StateTopics.holdsState(name, now) || StateTopics.holdsState(name, now.with(changes))) {
       keepState(name, now, changes);
     }
-    keepRows(state, name, now, changes);
+    boolean keepsRows = keepRows(state, name, now, changes);
+    if (state.cluster().supports(Feature.AUTOMATIC_SETTINGS)) {
+      mark(now, requested, changes, keepsRows);
+    }
     if (!name.isInternal() && changes.containsKey(TopicSettings.MAX_MESSAGE_BYTES.name())) {
       checkMessageSize(now.with(changes).get(TopicSettings.MAX_MESSAGE_BYTES));
     }
@@ -105,15 +113,38 @@ final class TopicSettingRules {
     }
   }
 
-  /** Adds the {@link TableRetention}, except to a mirror, which has that of its source. */
-  private void keepRows(
+  /**
+   * Adds the {@link TableRetention}, except to a mirror, which has that of its source; false if
+   * not.
+   */
+  private boolean keepRows(
       MetadataState state, TopicName name, SettingValues now, Map<String, String> changes) {
     SettingValues next = now.with(changes);
     if (!next.isGiven(TopicSettings.RETENTION_MS)
         && (broker.lacksTableRetention(name, now) || broker.lacksTableRetention(name, next))
         && state.cluster().topic(name).flatMap(TopicImage::readOnlyMirror).isEmpty()) {
       changes.putAll(TableRetention.UNLIMITED);
+      return true;
     }
+    return false;
+  }
+
+  /** Adds the change of the {@link AutomaticSettings}. */
+  private static void mark(
+      SettingValues now,
+      Map<String, String> requested,
+      Map<String, String> changes,
+      boolean keepsRows) {
+    Map<String, String> named = new HashMap<>(requested);
+    Set<String> added = new HashSet<>(keepsRows ? TableRetention.UNLIMITED.keySet() : Set.of());
+    String window = TopicSettings.MESSAGE_ID_WINDOW_MS.name();
+    if (changes.entrySet().containsAll(AutomaticIdWindow.REQUEST.entrySet())) {
+      added.add(window);
+    } else if (changes.containsKey(TopicSettings.MESSAGE_ID_WINDOW_AUTOMATIC.name())) {
+      named.putIfAbsent(window, "");
+    }
+    changes.remove(TopicSettings.AUTOMATIC.name());
+    changes.putAll(now.effective(AutomaticSettings.OF_TOPICS.change(now, named, added)));
   }
 
   private static void checkCompactionLags(SettingValues next) {

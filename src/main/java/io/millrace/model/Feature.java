@@ -19,7 +19,9 @@ public enum Feature {
   /** Restores from the trash, skipped epochs, and the guards of operations that remove records. */
   SAFE_REMOVAL(8),
   /** Backups can be requested, and have the finished jobs of queues. */
-  REQUESTED_BACKUPS(9);
+  REQUESTED_BACKUPS(9),
+  /** Topics list the settings that the server has stored for them by itself. */
+  AUTOMATIC_SETTINGS(16);
 
   /**
    * The lowest metadata version at which this release serves. A feature of this version or an

@@ -10,6 +10,7 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.MessageStamp;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,24 +68,35 @@ public final class MessageIds {
   private final MessageIdMemory memory;
   private final TimeSource time;
   private final MessageIdTable table;
+  private final BooleanSupplier isDiskFull;
   private State state = new Idle();
   private @Nullable LeaderRole role;
   private long windowMs;
   private @Nullable State reading;
   private String obstacle = "";
 
-  private MessageIds(Partition partition, MessageIdMemory memory, TimeSource time, long secret) {
+  private MessageIds(
+      Partition partition,
+      MessageIdMemory memory,
+      TimeSource time,
+      long secret,
+      BooleanSupplier isDiskFull) {
     this.partition = partition;
     this.log = partition.log();
     this.memory = memory;
     this.time = time;
+    this.isDiskFull = isDiskFull;
     this.table = new MessageIdTable(secret);
   }
 
   /** Makes a partition check message ids, until {@link #close}. */
   public static MessageIds open(
-      Partition partition, MessageIdMemory memory, TimeSource time, long secret) {
-    MessageIds ids = new MessageIds(partition, memory, time, secret);
+      Partition partition,
+      MessageIdMemory memory,
+      TimeSource time,
+      long secret,
+      BooleanSupplier isDiskFull) {
+    MessageIds ids = new MessageIds(partition, memory, time, secret, isDiskFull);
     partition.setMessageIds(ids);
     return ids;
   }
@@ -100,6 +113,19 @@ public final class MessageIds {
   public static long firstNeededOffset(Partition partition) {
     MessageIds ids = partition.messageIds();
     return ids == null ? Long.MAX_VALUE : ids.firstRecentOffset();
+  }
+
+  /**
+   * As {@link #firstNeededOffset}, for retention. An automatic window yields to a full disk: the
+   * leader still knows its ids, but a new one would not.
+   */
+  static long firstRetainedOffset(Partition partition) {
+    MessageIds ids = partition.messageIds();
+    return ids != null
+            && AutomaticIdWindow.isIn(partition.settings())
+            && ids.isDiskFull.getAsBoolean()
+        ? Long.MAX_VALUE
+        : firstNeededOffset(partition);
   }
 
   private long firstRecentOffset() {

@@ -58,7 +58,7 @@ record PartitionRetention(Partition partition) {
   LogTask<?> enforce(long nowMs, long neededOffset) {
     PartitionLog log = partition.log();
     PartitionTier tier = partition.tier();
-    long end = Math.min(partition.lastStableOffset(), MessageIds.firstNeededOffset(partition));
+    long end = Math.min(partition.lastStableOffset(), MessageIds.firstRetainedOffset(partition));
     LogTask<?> task = log.enforceRetention(nowMs, Math.min(end, tier.uploadedEnd()), neededOffset);
     partition.consumerFetches().onLogStart(partition.logStartOffset());
     partition.changed();

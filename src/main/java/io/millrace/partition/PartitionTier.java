@@ -205,7 +205,7 @@ public final class PartitionTier {
     long end = log.segmentBoundary(log.startOffset() + 1);
     if (end <= log.startOffset()
         || end > Math.min(at.endOffset(), partition.lastStableOffset())
-        || end > MessageIds.firstNeededOffset(partition)) {
+        || end > MessageIds.firstRetainedOffset(partition)) {
       return false;
     }
     long maxBytes = partition.settings().get(TopicSettings.LOCAL_RETENTION_BYTES);

@@ -339,7 +339,7 @@ final class PartitionUploads {
             () -> ManifestCheck.of(shard.node(), topicId, at, settings, localBytes, needed),
             found -> {
               checkedNanos = OptionalLong.of(now());
-              wantStart(Math.min(found.startOffset(), MessageIds.firstNeededOffset(partition)));
+              wantStart(Math.min(found.startOffset(), MessageIds.firstRetainedOffset(partition)));
               isUntidy = found.isUntidy();
               isOutdated = partition.tier().keepsWholeLog() && found.isOutdated();
               onSucceeded();

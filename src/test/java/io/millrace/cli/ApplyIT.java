@@ -262,8 +262,16 @@ class ApplyIT {
     // given
     apply(
             broker,
-            "settings: {queue.auto.retention.ms: 0}\ntopics: {jobs: {settings: {queue.retention.ms: 3888000000}}}")
+            "settings: {queue.auto.retention.ms: 0}\ntopics: {jobs: {settings: {retention.ms: 7d}}}")
         .succeeded();
+    broker.done(
+        "topic",
+        "alter",
+        "jobs",
+        "-c",
+        "queue.retention.ms=45d",
+        "-c",
+        "automatic.settings=queue.retention.ms");
 
     // when
     CommandResult pruned = apply(broker, "settings: {}\ntopics: {jobs: }", "--prune", "--dry-run");
@@ -271,7 +279,26 @@ class ApplyIT {
     // then
     assertThat(pruned.out()).doesNotContain("queue.");
     assertThat(apply(broker, "topics: {jobs: {settings: {queue.retention.ms: ''}}}").out())
-        .contains("queue.retention.ms: 3888000000 -> (not set)", "! topic jobs deletes");
+        .contains(
+            "queue.retention.ms: 3888000000 (automatic) -> (not set)", "! topic jobs deletes");
+  }
+
+  @Test
+  void shouldStartAQueueOnItsTopics() throws IOException {
+    // given
+    String file = "topics: {letters: }\nqueues: {postmen: {topics: [letters]}, spare: }";
+
+    // when
+    CommandResult first = apply(broker, file);
+    broker.talk(CommandBroker.utf8("job"), "produce", "letters").succeeded();
+
+    // then
+    assertThat(first.out()).contains("+ topic letters", "~ queue postmen", "+ queue spare");
+    assertThat(broker.talk("queue", "peek", "postmen").out()).contains("letters");
+    assertThat(apply(broker, file, "--prune").out()).contains("no changes");
+    assertThat(apply(broker, "queues: {postmen: {topics: [leters]}}").err())
+        .contains("topic leters was not found");
+    assertFitsJsonSchema(file);
   }
 
   @Test

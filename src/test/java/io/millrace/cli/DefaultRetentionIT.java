@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +125,63 @@ class DefaultRetentionIT {
 
       // then
       awaitEmpty(broker, "names");
+      broker.done("queue", "create", "readers", "--topic", "names");
+      assertThat(broker.talk("why").out()).contains("Table names loses each row");
+      assertThat(broker.talk("why", "group", "readers").out())
+          .contains("Queue readers loses each job of topic names");
+      broker.done("topic", "alter", "names", "-c", "retention.ms=8d");
+      Await.until("both notes end", () -> !broker.talk("why").out().contains("loses each"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"unset " + DEFAULT, "set log.retention.ms=1d"})
+  void shouldLetATableFollowALaterDefaultOnlyOnceThatIsConfirmed(String command) {
+    // given
+    try (CommandBroker broker = start()) {
+      for (String table : List.of("names", "chosen", "guarded")) {
+        broker.done("topic", "create", table, "-c", "key.index.enable=true");
+        importOldRecord(broker, table).succeeded();
+      }
+      broker.done("topic", "alter", "chosen", "-c", "retention.ms=-1");
+      broker.done("topic", "alter", "guarded", "-c", "deletion.protection=true");
+      assertThat(broker.done("config", "unset", DEFAULT)).doesNotContain("table");
+    }
+    try (CommandBroker broker = start(DEFAULT, "1d")) {
+      awaitCheck(broker);
+      assertThat(broker.talk("why", "topic", "names").out())
+          .contains("Table names keeps its rows for ever");
+      assertThat(broker.done(("config " + command + " --dry-run").split(" ")))
+          .contains("table names has no retention", "would delete from names: about 1 record")
+          .contains("table guarded keeps its rows")
+          .doesNotContain("chosen");
+      assertThat(broker.values("names")).isEqualTo("v\n");
+
+      // when
+      CommandResult confirmed = broker.talk(("config " + command).split(" "));
+
+      // then
+      assertThat(confirmed.out()).contains("table names follows the default");
+      awaitEmpty(broker, "names");
+      assertThat(broker.values("chosen") + broker.values("guarded")).isEqualTo("v\nv\n");
+    }
+  }
+
+  @Test
+  void shouldLeaveTheRowsOfATableToAFileThatSetsADefault() {
+    try (CommandBroker broker = start()) {
+      // given
+      broker.done("topic", "create", "names", "-c", "key.index.enable=true");
+      String exported = broker.talk("export").out();
+
+      // when
+      broker.talk(utf8("settings: {" + DEFAULT + ": 30d}\n"), "apply", "-").warned();
+
+      // then
+      assertThat(exported).contains("key.index.enable").doesNotContain("retention.ms", "automatic");
+      assertThat(broker.talk("export").out()).contains("retention.ms: -1");
+      assertThat(broker.done("topic", "describe", "names"))
+          .contains("retention.ms=-1", "automatic.settings=retention.ms");
     }
   }
 

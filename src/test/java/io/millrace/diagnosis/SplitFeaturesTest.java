@@ -83,6 +83,7 @@ final class SplitFeaturesTest {
               .settings(
                   "retention.ms",
                   "retention.bytes",
+                  "automatic.settings",
                   "segment.bytes",
                   "internal.segment.bytes",
                   "segment.ms",

@@ -42,6 +42,8 @@ class RowsTest {
               TopicSettings.KEY_SUBJECT_NAME_STRATEGY,
               TopicSettings.VALUE_SUBJECT_NAME_STRATEGY,
               TopicSettings.MESSAGE_ID_WINDOW_AUTOMATIC,
+              TopicSettings.AUTOMATIC,
+              Feature.AUTOMATIC_SETTINGS,
               TopicSettings.ERASURE_HIDE_KEYLESS_MARKERS),
           "it acts only when a node fails, which the simulations test",
           List.of(

@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.Batches;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.model.Acks;
@@ -32,6 +33,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MessageIdsTest {
   private static final NodeId SELF = new NodeId(0);
@@ -54,7 +57,10 @@ class MessageIdsTest {
   private final SettingValues broker =
       BrokerSettings.of(Map.of("message.id.memory.bytes", "640000"));
   private final MessageIdMemory memory = new MessageIdMemory(broker, MemoryPlan.ofProcess(broker));
-  private final MessageIds ids = MessageIds.open(partition, memory, time, 0x9e3779b97f4a7c15L);
+  private boolean isDiskFull;
+  private final MessageIds ids =
+      MessageIds.open(partition, memory, time, 0x9e3779b97f4a7c15L, () -> isDiskFull);
+  private SettingValues settings = SETTINGS;
   private int epoch;
   private long producer;
 
@@ -176,6 +182,27 @@ class MessageIdsTest {
         .isEqualTo(ErrorCode.INVALID_RECORD);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, true, 1", "true, false, 0", "false, true, 0"})
+  void shouldLetOnlyAnAutomaticWindowYieldAndOnlyToAFullDisk(
+      String isAutomatic, boolean isFull, long start) {
+    // given
+    settings =
+        SETTINGS.with(Map.of("message.id.window.automatic", isAutomatic, "retention.bytes", "0"));
+    lead(SELF);
+    append(1);
+    Batches.flush(log);
+    isDiskFull = isFull;
+
+    // when
+    SimulatedPartition.run(partition.enforceRetention());
+
+    // then
+    assertThat(log.startOffset()).isEqualTo(start);
+    assertThat(MessageIds.firstNeededOffset(partition)).as("for compaction").isEqualTo(start);
+    assertThat(append(1)).containsExactly(BatchResult.repeated(0, 0, -1));
+  }
+
   private void lead(NodeId... inSync) {
     follow(SELF, inSync);
     readAll();
@@ -185,7 +212,7 @@ class MessageIdsTest {
     List<NodeId> replicas = List.of(inSync);
     epoch++;
     partition.follow(
-        new PartitionImage(0, Optional.of(leader), epoch, epoch, replicas, replicas), SETTINGS);
+        new PartitionImage(0, Optional.of(leader), epoch, epoch, replicas, replicas), settings);
     ids.maintain();
   }
 

@@ -51,7 +51,7 @@ final class ClusterExport {
             .filter(topic -> !mirrors.contains(topic.name()))
             .toList();
     add("settings", () -> SettingsSection.export(admin, warnings));
-    add("topics", () -> TopicsSection.export(topics, outline, warnings));
+    add("topics", () -> TopicsSection.export(admin, topics, outline, warnings));
     add("queues", () -> QueuesSection.export(admin, topics, warnings));
     addSchemas(topics, outline);
     add("users", () -> UsersSection.export(admin));

@@ -33,6 +33,8 @@ public final class Plan {
     USERS,
     QUOTAS,
     ACLS,
+    /** After the ACLs, since the caller must be allowed to read. */
+    QUEUE_TOPICS,
     LINKS,
     OWN_PASSWORD
   }

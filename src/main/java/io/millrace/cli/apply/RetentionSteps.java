@@ -3,6 +3,7 @@ package io.millrace.cli.apply;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.RetentionChange;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TableRetention;
 import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
@@ -59,11 +60,12 @@ record RetentionSteps(
   }
 
   private SettingValues unchanged(SettingValues defaults) {
-    return TieredTopics.inForce(topic, TopicSettings.of(own.before()), defaults);
+    return TableRetention.completed(
+        TieredTopics.inForce(topic, TopicSettings.of(own.before()), defaults));
   }
 
   private SettingValues changed(SettingValues defaults) {
-    return TieredTopics.afterChanges(
-        topic, TopicSettings.of(own.before()), own.changes(), defaults);
+    return TableRetention.completed(
+        TieredTopics.afterChanges(topic, TopicSettings.of(own.before()), own.changes(), defaults));
   }
 }

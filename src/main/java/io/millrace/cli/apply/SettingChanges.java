@@ -1,7 +1,7 @@
 package io.millrace.cli.apply;
 
+import io.millrace.model.config.AutomaticSettings;
 import io.millrace.model.config.LogSettings;
-import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import java.util.List;
@@ -20,28 +20,37 @@ record SettingChanges(Map<String, String> before, Map<String, String> changes) {
   private static final Pattern DELETING =
       Pattern.compile("retention\\.(ms|bytes)|cleanup|compaction|remote\\.(storage|log)");
 
-  /** Settings that the server stores by itself, so their absence from a file is no wish. */
-  private static final Set<String> NEVER_PRUNED =
-      Set.of(
+  /**
+   * The settings that have no mark, although a file need not have them: a queue of any file may
+   * need the first, and an upgrade stores the second.
+   */
+  private static final Map<String, String> NEVER_PRUNED =
+      Map.of(
           TopicSettings.DEAD_LETTERS.name(),
-          TopicSettings.QUEUE_RETENTION_MS.name(),
+          "true",
           LogSettings.QUEUE_AUTO_RETENTION_MS.name(),
-          OwnShareSettings.AUTOMATIC.name(),
-          OwnShareSettings.AUTO_OFFSET_RESET.name(),
-          OwnShareSettings.ISOLATION_LEVEL.name(),
-          OwnShareSettings.SCHEDULE_ENABLE.name());
+          "0");
 
   static SettingChanges between(
       Map<String, String> before, Map<String, String> wanted, boolean prunes) {
+    Set<String> ofTopic = AutomaticSettings.OF_TOPICS.names(before);
     Map<String, String> changes = new TreeMap<>(wanted);
     if (prunes) {
-      before.keySet().stream()
-          .filter(name -> !NEVER_PRUNED.contains(name))
+      Set<String> ofQueue = AutomaticSettings.OF_QUEUES.names(before);
+      before.entrySet().stream()
+          .filter(each -> !NEVER_PRUNED.entrySet().contains(each))
+          .map(Map.Entry::getKey)
+          .filter(name -> !ofTopic.contains(name) && !ofQueue.contains(name))
           .forEach(name -> changes.putIfAbsent(name, ""));
     }
+    // A topic's automatic value yields, so a file that has the same one must take it over.
+    ofTopic.removeAll(AutomaticSettings.OF_TOPICS.names(wanted));
     changes
         .entrySet()
-        .removeIf(each -> each.getValue().equals(before.getOrDefault(each.getKey(), "")));
+        .removeIf(
+            each ->
+                each.getValue().equals(before.getOrDefault(each.getKey(), ""))
+                    && !ofTopic.contains(each.getKey()));
     return new SettingChanges(before, changes);
   }
 
@@ -106,8 +115,13 @@ record SettingChanges(Map<String, String> before, Map<String, String> changes) {
 
   List<String> lines() {
     return changes.entrySet().stream()
-        .map(each -> line(each.getKey(), before.getOrDefault(each.getKey(), ""), each.getValue()))
+        .map(each -> line(each.getKey(), oldValue(each.getKey()), each.getValue()))
         .toList();
+  }
+
+  private String oldValue(String name) {
+    boolean isAutomatic = AutomaticSettings.OF_TOPICS.names(before).contains(name);
+    return before.getOrDefault(name, "") + (isAutomatic ? " (automatic)" : "");
   }
 
   static String line(String name, Object before, Object after) {

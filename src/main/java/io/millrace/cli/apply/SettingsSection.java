@@ -1,11 +1,14 @@
 package io.millrace.cli.apply;
 
+import io.millrace.cli.common.DefaultRetention;
 import io.millrace.client.Admin;
 import io.millrace.client.SettingsAdmin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.config.LiveSettings;
+import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.SettingsReport;
 import java.util.HashMap;
@@ -70,6 +73,13 @@ final class SettingsSection implements Section {
         .collect(Collectors.toMap(SettingsReport.Entry::name, SettingsReport.Entry::clusterValue));
   }
 
+  /** Whether the nodes were given a default retention, as far as the caller may see. */
+  static boolean hasRetention(Admin admin) {
+    return Replies.unless(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, () -> describe(admin))
+        .flatMap(DefaultRetention::given)
+        .isPresent();
+  }
+
   /** The values in force; empty for a caller who may not see them. */
   Optional<InForce> inForce(Admin admin) {
     return Replies.unless(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, () -> describe(admin))
@@ -80,8 +90,20 @@ final class SettingsSection implements Section {
                   each ->
                       each.values()
                           .forEach(value -> before.putIfAbsent(each.name(), value.text())));
+              all.stream()
+                  .filter(SettingsSection::isBuiltInOfQueues)
+                  .forEach(each -> before.remove(each.name()));
+              if (DefaultRetention.given(all).isEmpty()) {
+                before.remove(DefaultRetention.NAME); // Tables ignore the built-in one.
+              }
               return new InForce(before, new SettingChanges(before, withValues()).after());
             });
+  }
+
+  /** Whether this is a default that nobody has given, and that new queues therefore ignore. */
+  private static boolean isBuiltInOfQueues(SettingsReport.Entry entry) {
+    return OwnShareSettings.OF_NEW_QUEUES.containsKey(entry.name().replaceFirst("^group\\.", ""))
+        && entry.values().stream().allMatch(value -> value.source() == SettingSource.DEFAULT);
   }
 
   /** The defaults of topics or groups among the brokers' values. */

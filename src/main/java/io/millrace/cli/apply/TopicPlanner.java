@@ -11,7 +11,6 @@ import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
-import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
@@ -37,6 +36,7 @@ final class TopicPlanner {
   private final Admin admin;
   private final Plan plan;
   private final boolean knowsDefaults;
+  private final boolean hasMarks;
   private final Map<String, String> ofBrokers;
   private final SettingValues oldDefaults;
   private final SettingValues newDefaults;
@@ -50,6 +50,7 @@ final class TopicPlanner {
     this.admin = admin;
     this.plan = plan;
     this.knowsDefaults = inForce.isPresent();
+    this.hasMarks = admin.settings().marksAutomaticSettings().await();
     this.ofBrokers = inForce.map(SettingsSection.InForce::after).orElse(Map.of());
     this.oldDefaults = defaults(inForce.map(SettingsSection.InForce::before).orElse(Map.of()));
     this.newDefaults = defaults(ofBrokers);
@@ -134,12 +135,11 @@ final class TopicPlanner {
       wanted.computeIfAbsent(policy, present.settings()::get);
       wanted.computeIfAbsent(TopicSettings.REMOTE_BACKUP_ONLY.name(), present.settings()::get);
     }
-    String window = TopicSettings.MESSAGE_ID_WINDOW_MS.name();
-    if (present.settings().entrySet().containsAll(AutomaticIdWindow.REQUEST.entrySet())
-        && !wanted.containsKey(window)) {
-      wanted.computeIfAbsent(window, present.settings()::get);
-      AutomaticIdWindow.REQUEST.forEach(wanted::putIfAbsent);
+    if (hasMarks) {
+      return wanted;
     }
+    // Until the upgrade to metadata version 16 is finished, the server would store these again.
+    wanted.computeIfAbsent(TopicSettings.QUEUE_RETENTION_MS.name(), present.settings()::get);
     String index = TopicSettings.KEY_INDEX_ENABLE.name();
     if ("true"
             .equals(wanted.getOrDefault(index, plan.prunes() ? "" : present.settings().get(index)))

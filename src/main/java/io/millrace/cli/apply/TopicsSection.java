@@ -5,12 +5,14 @@ import io.millrace.client.TopicDetails;
 import io.millrace.model.ClusterOutline;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.AutomaticSettings;
 import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -52,7 +54,8 @@ final class TopicsSection implements Section {
   }
 
   static Map<String, Object> export(
-      List<TopicDetails> topics, ClusterOutline outline, Consumer<String> warnings) {
+      Admin admin, List<TopicDetails> topics, ClusterOutline outline, Consumer<String> warnings) {
+    boolean hasDefault = SettingsSection.hasRetention(admin);
     Map<String, Object> all = new TreeMap<>();
     for (TopicDetails topic : topics) {
       if (holdsState(topic, outline)) {
@@ -67,12 +70,32 @@ final class TopicsSection implements Section {
                   .formatted(topic.name(), REPLICAS));
         }
       }
-      if (!topic.settings().isEmpty()) {
-        entry.put("settings", SettingChanges.exported(topic.settings()));
+      Map<String, String> settings = toExport(topic.settings(), hasDefault);
+      if (!settings.isEmpty()) {
+        entry.put("settings", SettingChanges.exported(settings));
       }
       all.put(topic.name(), entry);
     }
     return all;
+  }
+
+  /**
+   * A topic's settings, without the automatic ones that a new cluster would store again.
+   *
+   * @param hasDefault whether the nodes were given a default retention
+   */
+  private static Map<String, String> toExport(Map<String, String> given, boolean hasDefault) {
+    Set<String> omitted = AutomaticSettings.OF_TOPICS.names(given);
+    String retention = TopicSettings.RETENTION_MS.name();
+    if (hasDefault || !"true".equals(given.get(TopicSettings.KEY_INDEX_ENABLE.name()))) {
+      omitted.remove(retention);
+    }
+    if (hasDefault || given.containsKey(retention)) {
+      omitted.remove(TopicSettings.QUEUE_RETENTION_MS.name());
+    }
+    Map<String, String> settings = new TreeMap<>(given);
+    settings.keySet().removeAll(omitted);
+    return settings;
   }
 
   private static boolean holdsState(TopicDetails topic, ClusterOutline outline) {

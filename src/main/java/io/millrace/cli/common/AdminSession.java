@@ -1,6 +1,7 @@
 package io.millrace.cli.common;
 
 import io.millrace.client.Admin;
+import io.millrace.client.BlockingQueueWorker;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.ClientSettings.IsolationLevel;
 import io.millrace.client.OffsetAnswer;
@@ -53,6 +54,16 @@ public final class AdminSession implements AutoCloseable {
    */
   public AdminSession(ClientOptions options) throws InterruptedException {
     this(options.settings(PATIENCE));
+  }
+
+  /** Starts a queue on topics with a worker that takes no job. */
+  public void startQueue(String queue, List<String> topics) throws InterruptedException {
+    Map<String, String> ofWorker = new HashMap<>(settings);
+    ofWorker.putAll(Map.of("group.id", queue, "reconnect.timeout.ms", "10s"));
+    try (var worker = BlockingQueueWorker.open(ofWorker)) {
+      worker.limit(0);
+      worker.subscribe(topics);
+    }
   }
 
   /** A session for a request that the broker may work on for long. */

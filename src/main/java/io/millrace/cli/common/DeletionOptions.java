@@ -43,14 +43,20 @@ public final class DeletionOptions {
    */
   public boolean confirm(Admin admin, Future<List<DeletionPreview>> preview)
       throws InterruptedException {
-    List<String> lines;
+    return confirm(admin, preview, List.of());
+  }
+
+  /** The same, with sentences on effects that may delete no record yet. */
+  public boolean confirm(Admin admin, Future<List<DeletionPreview>> preview, List<String> effects)
+      throws InterruptedException {
+    List<String> lines = new ArrayList<>(effects);
     try {
-      lines = lines(dryRun ? "would delete" : "deletes", AdminSession.await(preview));
+      lines.addAll(lines(dryRun ? "would delete" : "deletes", AdminSession.await(preview)));
     } catch (StreamException e) {
       if (isRefusal(e.code())) {
         throw e;
       }
-      lines = List.of("what this deletes is not known: " + e.getMessage());
+      lines.add("what this deletes is not known: " + e.getMessage());
     }
     if (preview.succeeded()) {
       for (DeletionPreview each : preview.result()) {

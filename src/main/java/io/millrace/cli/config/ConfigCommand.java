@@ -142,9 +142,7 @@ public final class ConfigCommand extends CommandGroup {
       @Parameters(
               arity = "1..*",
               paramLabel = "NAME=VALUE",
-              description =
-                  "The settings, such as topic.defaults.retention.ms=86400000 or"
-                      + " logger.root=debug.")
+              description = "The settings, such as num.partitions=6 or logger.root=debug.")
           Map<String, String> values)
       throws InterruptedException {
     values.forEach(
@@ -187,14 +185,20 @@ public final class ConfigCommand extends CommandGroup {
     try (AdminSession session = new AdminSession(client)) {
       SettingsAdmin settings = session.admin().settings();
       boolean dryRun = deletion.isDryRun();
+      WaitingTables tables =
+          WaitingTables.find(session.admin(), id == SettingsAdmin.CLUSTER ? changes : Map.of());
       if (id == SettingsAdmin.CLUSTER
           && changes.keySet().stream().anyMatch(DELETING.asPredicate())) {
-        deletion.confirm(session.admin(), session.admin().previews().ofClusterSettings(changes));
+        deletion.confirm(
+            session.admin(),
+            session.admin().previews().ofClusterSettings(changes).map(tables::with),
+            tables.lines());
       }
       int changed = AdminSession.await(settings.alter(id, changes, dryRun));
       deletion.onChanged();
       print((changed == 0 ? unchanged : dryRun ? "would be " + done : done) + " for " + node);
       if (!dryRun) {
+        tables.follow(this::print);
         // An ACL may deny descriptions to somebody who may make changes.
         AdminSession.unless(
                 ErrorCode.CLUSTER_AUTHORIZATION_FAILED, settings.describe(id, changes.keySet()))

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +151,16 @@ public final class ConnectedCluster implements Cluster, AutoCloseable {
             user.name(),
             ClientSettings.SASL_PASSWORD.name(),
             password));
+  }
+
+  @Override
+  public void startQueue(String queue, List<String> topics) {
+    try {
+      session.startQueue(queue, topics);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StreamException(ErrorCode.CLOSED, "interrupted", e);
+    }
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.millrace.cli.group.QueueReport;
 import io.millrace.cli.records.RecordFormat;
 import io.millrace.cli.records.RecordLookup;
 import io.millrace.client.Admin;
-import io.millrace.client.BlockingQueueWorker;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.TopicDetails;
 import io.millrace.model.ErrorCode;
@@ -170,15 +169,10 @@ public final class QueueCommand extends CommandGroup {
           printSettings(group, earlier);
         }
       }
-    }
-    if (topics != null) {
-      try (var worker =
-          BlockingQueueWorker.open(
-              client.settings(Map.of("group.id", group, "reconnect.timeout.ms", "10s")))) {
-        worker.limit(0);
-        worker.subscribe(topics);
+      if (topics != null) {
+        session.startQueue(group, topics);
+        print(Escapes.show(group) + " reads " + String.join(", ", topics));
       }
-      print(Escapes.show(group) + " reads " + String.join(", ", topics));
     }
     return ExitCode.OK;
   }

@@ -15,6 +15,7 @@ import io.millrace.bus.report.Reports;
 import io.millrace.bus.report.StartReport;
 import io.millrace.diagnosis.ClusterEvent;
 import io.millrace.diagnosis.ClusterNotes;
+import io.millrace.diagnosis.DefaultRetentionNotes;
 import io.millrace.diagnosis.DifferingSettings;
 import io.millrace.diagnosis.DiskBalanceNotes;
 import io.millrace.diagnosis.GroupRules;
@@ -254,7 +255,12 @@ public final class ProblemAdmin {
         .map(
             moves ->
                 Stream.concat(
-                        Stream.concat(ofDisks.result().stream(), ofSettings.result().stream())
+                        Stream.of(
+                                ofDisks.result(),
+                                ofSettings.result(),
+                                DefaultRetentionNotes.ofTables(
+                                    services.image(), services.settings()))
+                            .flatMap(List::stream)
                             .filter(note -> about.isEmpty() || note.isAbout(about)),
                         ClusterNotes.about(about, services.image(), moves).stream())
                     .filter(note -> NamedResources.areVisible(note.resources(), access))

@@ -2,6 +2,7 @@ package io.millrace.endpoint.admin;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.AutomaticSettings;
 import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
@@ -9,10 +10,8 @@ import io.millrace.model.group.GroupRequest;
 import io.millrace.model.image.GroupImage;
 import io.vertx.core.Future;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -71,25 +70,16 @@ public final class QueueDefaults {
     return store(
         group,
         automatic(group).stream()
-            .distinct()
             .filter(OwnShareSettings.OF_NEW_QUEUES::containsKey)
             .collect(Collectors.toMap(name -> name, name -> "")));
   }
 
-  private List<String> automatic(String group) {
-    return services.image().group(group).settings().get(OwnShareSettings.AUTOMATIC);
+  private Set<String> automatic(String group) {
+    return AutomaticSettings.OF_QUEUES.names(services.image().group(group).settings().given());
   }
 
-  /** These changes, with the mark that nobody has asked for their values. */
   private Map<String, String> marked(String group, Map<String, String> changes) {
-    Map<String, String> all = new HashMap<>(changes);
-    if (!changes.isEmpty()) {
-      Set<String> names = new TreeSet<>(automatic(group));
-      names.addAll(changes.keySet());
-      names.removeIf(name -> "".equals(changes.get(name)));
-      all.put(OwnShareSettings.AUTOMATIC.name(), String.join(",", names));
-    }
-    return all;
+    return AutomaticSettings.OF_QUEUES.marked(services.image().group(group).settings(), changes);
   }
 
   static boolean hasQueueSettings(GroupImage group) {

@@ -112,6 +112,7 @@ record SplitAlternatives(TopicImage topic, SettingValues values, boolean showsSe
     return new TreeMap<>(topic.settings().given())
         .entrySet().stream()
             .filter(each -> takesSetting.test(each.getKey()))
+            .filter(each -> !each.getKey().equals(TopicSettings.AUTOMATIC.name()))
             .map(each -> " --config " + ShellCommand.quoted(each.getKey() + "=" + each.getValue()))
             .collect(Collectors.joining());
   }

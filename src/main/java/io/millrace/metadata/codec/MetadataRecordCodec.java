@@ -47,7 +47,7 @@ public final class MetadataRecordCodec {
   static final List<String> RELEASES =
       List.of(
           "v1", "v2", "v3", "v4", "v5", "v6", "v7", "v8", "v9", "v10", "v11", "v12", "v13", "v14",
-          "v15");
+          "v15", "v16");
 
   static final List<Schema> CURRENT = RecordDecoding.schemas();
 

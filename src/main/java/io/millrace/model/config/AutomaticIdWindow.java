@@ -24,6 +24,11 @@ public final class AutomaticIdWindow {
     return !own.isGiven(MESSAGE_ID_WINDOW_MS);
   }
 
+  /** Whether a topic with these settings has a window that nobody has set. */
+  public static boolean isIn(SettingValues settings) {
+    return AutomaticSettings.OF_TOPICS.has(settings.given(), MESSAGE_ID_WINDOW_MS);
+  }
+
   /** The requested changes, with those that keep the window and its mark together. */
   public static Map<String, String> completed(SettingValues now, Map<String, String> requested) {
     String mark = MESSAGE_ID_WINDOW_AUTOMATIC.name();

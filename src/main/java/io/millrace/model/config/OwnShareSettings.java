@@ -85,17 +85,6 @@ public final class OwnShareSettings {
     return missing;
   }
 
-  /** The requested changes of a group's settings, after which those are not {@link #AUTOMATIC}. */
-  public static Map<String, String> completed(SettingValues now, Map<String, String> requested) {
-    Map<String, String> all = new HashMap<>(requested);
-    all.putIfAbsent(
-        AUTOMATIC.name(),
-        String.join(
-            ",",
-            now.get(AUTOMATIC).stream().filter(name -> !requested.containsKey(name)).toList()));
-    return all;
-  }
-
   private static <T> Setting<T> own(Setting<T> ofBroker) {
     return ofBroker.renamed(ofBroker.name().substring("group.".length()));
   }

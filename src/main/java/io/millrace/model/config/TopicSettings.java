@@ -1,5 +1,6 @@
 package io.millrace.model.config;
 
+import io.millrace.model.Feature;
 import io.millrace.model.TopicName;
 import java.util.List;
 import java.util.Map;
@@ -263,6 +264,15 @@ public final class TopicSettings {
           .doc(
               "Whether the first write with an id has set message.id.window.ms. Such a window does not block a split.");
 
+  public static final Setting<List<String>> AUTOMATIC =
+      Setting.list("automatic.settings", List.of())
+          .in(KEEPING)
+          .since(Feature.AUTOMATIC_SETTINGS)
+          .notInKafka()
+          .notMirrored()
+          .withoutBrokerDefault()
+          .doc("The settings that the server has stored by itself, and that nobody has set since.");
+
   public static final Setting<Boolean> PRESENCE_ENABLE =
       Setting.bool("presence.enable", false)
           .in(RECORDS)
@@ -419,7 +429,7 @@ public final class TopicSettings {
 
   /** Whether the setting is shown only where it is set. */
   public static boolean isHidden(Setting<?> setting) {
-    return setting == INTERNAL_SEGMENT_BYTES;
+    return setting == INTERNAL_SEGMENT_BYTES || setting == AUTOMATIC;
   }
 
   /** Whether Kafka does not have the setting. */

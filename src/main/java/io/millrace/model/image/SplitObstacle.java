@@ -2,6 +2,7 @@ package io.millrace.model.image;
 
 import io.millrace.model.ChildPartition;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
@@ -39,7 +40,7 @@ public enum SplitObstacle {
     } else if (isCompacted(values)) {
       return Optional.of(COMPACTION);
     } else if (values.get(TopicSettings.MESSAGE_ID_WINDOW_MS) > 0
-        && !values.get(TopicSettings.MESSAGE_ID_WINDOW_AUTOMATIC)) {
+        && !AutomaticIdWindow.isIn(values)) {
       return Optional.of(MESSAGE_IDS);
     }
     return Optional.empty();

@@ -6,11 +6,13 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.AutomaticSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.MirrorImage;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -83,6 +85,13 @@ public record TopicImage(
         false,
         Optional.empty(),
         0);
+  }
+
+  /** A change that the server makes by itself, with its mark once all nodes can read that. */
+  public Map<String, String> automaticChange(ClusterImage image, Map<String, String> change) {
+    return image.supports(Feature.AUTOMATIC_SETTINGS)
+        ? AutomaticSettings.OF_TOPICS.marked(settings, change)
+        : change;
   }
 
   /** Whether only the server writes to it; see {@link StateTopics#isInternal}. */

@@ -210,6 +210,12 @@ public final class Features {
   /** The server takes onSlow {@code latest}. */
   public static final String LATEST_ROWS = "latestRows";
 
+  /**
+   * The cluster marks the topic settings that it stores by itself, and the client wants to see
+   * that.
+   */
+  public static final String AUTOMATIC_SETTINGS = "automaticSettings";
+
   /** The features that tell a cluster of 0.11.0 or later, which has all the earlier ones too. */
   public static final List<String> REQUIRED = List.of(LATEST_ROWS);
 

@@ -6,6 +6,7 @@ import io.millrace.bus.report.HistoryReport;
 import io.millrace.bus.report.ProblemReport;
 import io.millrace.bus.report.ReaderReport;
 import io.millrace.bus.report.TopicClientsReport;
+import io.millrace.diagnosis.DefaultRetentionNotes;
 import io.millrace.diagnosis.DiskStatus;
 import io.millrace.diagnosis.GroupRules;
 import io.millrace.diagnosis.GroupStatus;
@@ -331,7 +332,11 @@ public final class NodeDiagnosis {
   private List<Problem> problemsOf(Examined examined) {
     long nowMs = node.time().wallClockMs();
     List<Problem> problems = new ArrayList<>();
-    examined.statuses().forEach(group -> problems.addAll(groupRules.examine(group, nowMs)));
+    for (GroupStatus group : examined.statuses()) {
+      problems.addAll(groupRules.examine(group, nowMs));
+      DefaultRetentionNotes.ofQueue(group, node.clients().image(), settings)
+          .ifPresent(problems::add);
+    }
     problems.replaceAll(node.certificates()::explain);
     return problems;
   }

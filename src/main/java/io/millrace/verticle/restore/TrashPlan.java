@@ -154,6 +154,7 @@ final class TrashPlan {
         .filter(TopicSettings::isOfTiers)
         .forEach(setting -> settings.remove(setting.name()));
     settings.put(TopicSettings.RETENTION_MS.name(), "-1");
+    settings.remove(TopicSettings.AUTOMATIC.name()); // So that no default deletes them either.
     settings.put(TopicSettings.RETENTION_BYTES.name(), "-1");
     int found = partitions.stream().mapToInt(PartitionChoice::partition).max().orElse(0) + 1;
     return new Layout(

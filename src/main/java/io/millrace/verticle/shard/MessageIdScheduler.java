@@ -6,6 +6,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.partition.MessageIdMemory;
 import io.millrace.partition.MessageIds;
 import io.millrace.partition.Partition;
+import io.millrace.partition.PartitionLogs;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.Set;
  */
 final class MessageIdScheduler implements ShardListener {
   private final MessageIdMemory memory;
+  private final PartitionLogs logs;
   private final Tasks tasks;
   private final TimeSource time;
   private final Set<MessageIds> open = new LinkedHashSet<>();
@@ -26,6 +28,7 @@ final class MessageIdScheduler implements ShardListener {
 
   MessageIdScheduler(ShardEnvironment environment, Tasks tasks) {
     this.memory = environment.limits().messageIds();
+    this.logs = environment.logs();
     this.tasks = tasks;
     this.time = environment.time();
   }
@@ -38,7 +41,9 @@ final class MessageIdScheduler implements ShardListener {
       onClosing(followed);
       return;
     } else if (ids == null) {
-      ids = MessageIds.open(partition, memory, time, new SecureRandom().nextLong());
+      ids =
+          MessageIds.open(
+              partition, memory, time, new SecureRandom().nextLong(), logs::isNearlyFull);
       open.add(ids);
     }
     ids.maintain();

@@ -2,7 +2,6 @@ package io.millrace.verticle.shard;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
-import io.millrace.model.TopicName;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
@@ -61,9 +60,9 @@ final class QueueRetention {
           led.forEach((id, hosted) -> retain(hosted, needed.getOrDefault(id, 0L)));
           led.keySet().stream()
               .filter(id -> needed.containsKey(id) && isUnchosen(id))
-              .flatMap(id -> partitions.latestImage().topic(id.topicId()).stream())
-              .map(TopicImage::name)
+              .map(PartitionId::topicId)
               .distinct()
+              .flatMap(id -> partitions.latestImage().topic(id).stream())
               .forEach(this::beginToWait);
         });
   }
@@ -82,18 +81,18 @@ final class QueueRetention {
   }
 
   /** A failure is repeated at the next check of retention. */
-  private void beginToWait(TopicName topic) {
+  private void beginToWait(TopicImage topic) {
     Map<String, String> change =
         Map.of(
             TopicSettings.QUEUE_RETENTION_MS.name(),
             Long.toString(settings.get(LogSettings.QUEUE_AUTO_RETENTION_MS)));
     peers.alterTopic(
-        topic,
-        change,
+        topic.name(),
+        topic.automaticChange(partitions.latestImage(), change),
         answer ->
             LOG.info(
                 "letting retention wait for a queue: topic={} change={} error={}",
-                topic,
+                topic.name(),
                 change,
                 answer.code()));
   }

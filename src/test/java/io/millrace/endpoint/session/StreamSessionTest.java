@@ -29,6 +29,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -367,6 +368,26 @@ public final class StreamSessionTest {
           .extracting(topic -> topic.getErrorCode())
           .containsExactly(
               0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.id(), ErrorCode.INVALID_TOPIC.id());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"automaticSettings, true", "splits, false"})
+  void shouldShowTheMarkOfAutomaticSettingsOnlyOnRequest(String feature, boolean isShown) {
+    try (SessionFixture fixture = new SessionFixture(WireFormat.AVRO)) {
+      // given
+      fixture.broker.topic(
+          "t", 1, Map.of("retention.ms", "-1", "automatic.settings", "retention.ms"));
+      fixture.send(new Hello(1, 1, "test", List.of(feature)));
+
+      // when
+      fixture.send(new GetMetadata(1L, List.of()));
+
+      // then
+      Map<String, String> settings =
+          ((MetadataReply) fixture.transport.take().getLast()).getTopics().getFirst().getSettings();
+      assertThat(settings).containsKey("retention.ms");
+      assertThat(settings.containsKey("automatic.settings")).isEqualTo(isShown);
     }
   }
 

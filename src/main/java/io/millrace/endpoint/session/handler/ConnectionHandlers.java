@@ -5,7 +5,9 @@ import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.Ping;
@@ -13,6 +15,7 @@ import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Welcome;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The handlers of messages about the connection itself. */
 final class ConnectionHandlers {
@@ -149,7 +152,13 @@ final class ConnectionHandlers {
             loop.services().nodeId().getAsInt(),
             loop.services().serverVersion(),
             loop.limits().maxFrameBytes(),
-            FEATURES));
+            features(loop.image())));
     session.routing.onWelcomed(message.getFeatures());
+  }
+
+  private static List<String> features(ClusterImage image) {
+    return image.supports(Feature.AUTOMATIC_SETTINGS)
+        ? Stream.concat(FEATURES.stream(), Stream.of(Features.AUTOMATIC_SETTINGS)).toList()
+        : FEATURES;
   }
 }

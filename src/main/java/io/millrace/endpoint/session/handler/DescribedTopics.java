@@ -49,6 +49,18 @@ final class DescribedTopics {
     return shown;
   }
 
+  static TopicDescription withoutMark(TopicDescription topic) {
+    Map<String, String> shown = new HashMap<>(topic.getSettings());
+    return shown.remove(TopicSettings.AUTOMATIC.name()) == null
+        ? topic
+        : new TopicDescription(
+            topic.getName(),
+            topic.getTopicId(),
+            topic.getErrorCode(),
+            topic.getPartitions(),
+            shown);
+  }
+
   /** The topic of this name, or a description with the error. */
   static TopicDescription named(String name, ClientAccess access) {
     try {

@@ -224,6 +224,9 @@ final class TopicHandlers {
     } else {
       message.getTopics().forEach(name -> topics.add(DescribedTopics.named(name, access)));
     }
+    if (!session.wantsAutomaticSettings()) {
+      topics.replaceAll(DescribedTopics::withoutMark);
+    }
     session.send(
         new MetadataReply(message.getRequestId(), session.loop().image().clusterId(), topics));
   }
