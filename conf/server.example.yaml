@@ -13,11 +13,8 @@ num.partitions: 3
 # Kafka clients do not create the topics that they name, so a mistyped name is an error.
 auto.create.topics.enable: false
 
-# The retention of all topics that set none, existing ones too. Older records are deleted.
-topic.defaults.retention.ms: 7d
-
-# A limit on the size of each partition. Beyond it, the oldest records are deleted.
-#topic.defaults.retention.bytes: 10GiB
+# Records stay for seven days, the rows of tables for ever, and unfinished jobs for 45 days.
+# To change that, set a topic's retention.ms: a default in this file would also delete rows and jobs.
 
 # ---- Ports ----
 

@@ -1,1 +1,1 @@
-topic.defaults.retention.ms: 30d
+num.partitions: 3

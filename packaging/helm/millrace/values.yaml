@@ -89,7 +89,7 @@ links:
   # A Secret with the client properties files of links, mounted at /etc/millrace/links.
   secret: ""
 
-# Broker settings for all nodes, such as log.retention.hours: 72.
+# Broker settings for all nodes, such as num.partitions: 6.
 settings: {}
 # Confirms that an upgrade may remove these retention or security values, such as logins.secret or log.retention.hours.
 remove: []
