@@ -133,15 +133,12 @@ public interface PartitionLog {
    */
   LogTask<Long> beginFlush();
 
-  /**
-   * The same, but a small tail goes to the sink, and is durable only once that is synced. It leaves
-   * the epochs that such a tail has begun to a later flush.
-   */
-  default LogTask<Long> beginFlush(Journal.TailSink sink) {
-    return beginFlush();
+  /** The same, but it leaves the epochs that a small tail has begun to a later flush. */
+  default Flush beginAwaitedFlush() {
+    return beginFlush()::run;
   }
 
-  /** The size of a tail that suits the {@link Journal}, if that is all to flush; otherwise 0. */
+  /** The size of the {@link Flush.Tail}, if that is all to flush; otherwise 0. */
   default int smallTailBytes() {
     return 0;
   }

@@ -175,8 +175,8 @@ final class WindowsDisk implements Disk {
   }
 
   @Override
-  public Optional<IOException> dropCache(Path file) {
-    return Optional.empty();
+  public Optional<IOException> dropCache(Path file) throws IOException {
+    return disk.dropCache(file);
   }
 
   @Override

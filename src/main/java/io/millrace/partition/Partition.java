@@ -1,6 +1,6 @@
 package io.millrace.partition;
 
-import io.millrace.log.Journal;
+import io.millrace.log.Flush;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.Preparation;
@@ -577,10 +577,10 @@ public final class Partition {
   }
 
   /** Starts an fsync; its outcome goes to {@link #onFlushed} or {@link #onFailed}. */
-  public LogTask<Long> beginFlush(Journal.TailSink sink) {
+  public Flush beginFlush() {
     boolean isAwaited = flush.isAwaited();
     flush.began();
-    return isAwaited ? log.beginFlush(sink) : log.beginFlush();
+    return isAwaited ? log.beginAwaitedFlush() : log.beginFlush()::run;
   }
 
   public void onFlushed(long durableEndOffset) {

@@ -1,10 +1,10 @@
 package io.millrace.partition;
 
-import io.millrace.log.Journal;
 import io.millrace.log.KeyHistoryFolder;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TransientDiskException;
+import io.millrace.log.WriteAheadLog;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Removal.Cut;
@@ -192,8 +192,8 @@ public interface PartitionLogs {
     return () -> id;
   }
 
-  /** The node's journal; empty if it uses none. */
-  default Optional<Journal> journal() {
+  /** The node's write-ahead log; empty if it uses none. */
+  default Optional<WriteAheadLog> writeAheadLog() {
     return Optional.empty();
   }
 

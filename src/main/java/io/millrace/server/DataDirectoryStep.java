@@ -6,6 +6,8 @@ import io.millrace.log.WatchedDisk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.directory.TrashLimits;
+import io.millrace.log.journal.ParallelSyncs;
+import io.millrace.log.journal.WalThreads;
 import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.LogSettings;
@@ -20,8 +22,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -40,14 +44,9 @@ final class DataDirectoryStep implements StartStep {
   /** The most segments that the write-ahead log syncs at once. */
   private static final int SYNC_THREADS = 32;
 
-  private final ThreadPoolExecutor syncThreads =
-      new ThreadPoolExecutor(
-          SYNC_THREADS,
-          SYNC_THREADS,
-          1,
-          TimeUnit.MINUTES,
-          new LinkedBlockingQueue<>(),
-          new DefaultThreadFactory("log-release", true));
+  private final ExecutorService owner = pool("log-wal", 1);
+  private final ExecutorService upkeep = pool("log-wal-upkeep", 1);
+  private final ExecutorService syncs = pool("log-release", SYNC_THREADS);
   private final NodeDisk place;
   private final WatchedDisk volume;
   private final long reserveBytes;
@@ -69,6 +68,19 @@ final class DataDirectoryStep implements StartStep {
     this.volume = new WatchedDisk(volumes.apply(place.path()), TimeSource.SYSTEM);
   }
 
+  private static ExecutorService pool(String name, int threads) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory(name, true));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
   @Override
   public String name() {
     return "data directory";
@@ -76,8 +88,8 @@ final class DataDirectoryStep implements StartStep {
 
   @Override
   public void start() throws IOException {
-    syncThreads.allowCoreThreadTimeOut(true);
-    directory = DataDirectory.open(volume, place.path(), new LocalMachine(), syncThreads);
+    WalThreads threads = new WalThreads(owner, upkeep, new ParallelSyncs(syncs));
+    directory = DataDirectory.open(volume, place.path(), new LocalMachine(), threads);
     PrivateDirectory.closeToOthers(place.path());
     SpareSpace spare = directory.spareSpace();
     directory.trash().configure(trashLimits, TimeSource.SYSTEM);
@@ -152,7 +164,7 @@ final class DataDirectoryStep implements StartStep {
     try {
       partitions().close(allClosed);
     } finally {
-      syncThreads.shutdown();
+      List.of(owner, upkeep, syncs).forEach(ExecutorService::shutdown);
     }
   }
 }

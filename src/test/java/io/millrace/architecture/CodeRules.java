@@ -178,7 +178,6 @@ final class CodeRules {
           // The journal, once the segments are synced or their loss is settled.
           "log.journal.Generation",
           "log.journal.JournalState",
-          "log.journal.WriteJournal",
           // Compaction.
           "log.segment.SegmentReplacement",
           "log.segment.SegmentSwap",

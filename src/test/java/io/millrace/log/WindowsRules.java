@@ -87,8 +87,8 @@ final class WindowsRules implements Disk {
   }
 
   @Override
-  public Optional<IOException> dropCache(Path file) {
-    return Optional.empty();
+  public Optional<IOException> dropCache(Path file) throws IOException {
+    return disk.dropCache(file);
   }
 
   @Override

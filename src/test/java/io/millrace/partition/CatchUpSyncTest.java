@@ -2,7 +2,6 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.Journal;
 import io.millrace.log.ManualTime;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
@@ -198,7 +197,7 @@ class CatchUpSyncTest {
     }
 
     void sync() {
-      partition.onFlushed(SimulatedPartition.run(partition.beginFlush(Journal.TailSink.NONE)));
+      partition.onFlushed(SimulatedPartition.run(partition.beginFlush()));
     }
 
     boolean waitsForSync() {

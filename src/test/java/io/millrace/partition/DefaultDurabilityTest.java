@@ -2,7 +2,6 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.Journal;
 import io.millrace.log.ManualTime;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
@@ -121,7 +120,7 @@ class DefaultDurabilityTest {
   }
 
   private static void sync(Partition leader) {
-    leader.onFlushed(SimulatedPartition.run(leader.beginFlush(Journal.TailSink.NONE)));
+    leader.onFlushed(SimulatedPartition.run(leader.beginFlush()));
   }
 
   private void requireWaiting(Partition leader) {

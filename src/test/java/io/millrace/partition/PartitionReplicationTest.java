@@ -3,7 +3,6 @@ package io.millrace.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Batches;
-import io.millrace.log.Journal;
 import io.millrace.log.ManualTime;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.Acks;
@@ -127,7 +126,7 @@ class PartitionReplicationTest {
   }
 
   private void sync() throws IOException {
-    partition.onFlushed(partition.beginFlush(Journal.TailSink.NONE).run());
+    partition.onFlushed(partition.beginFlush().run());
   }
 
   @Test

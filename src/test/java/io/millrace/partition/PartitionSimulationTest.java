@@ -2,7 +2,6 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.Journal.TailSink;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.model.Acks;
@@ -168,7 +167,7 @@ class PartitionSimulationTest {
 
     private void beginFlush() {
       if (flushing == null && partition.isFlushDue()) {
-        flushing = partition.beginFlush(TailSink.NONE);
+        flushing = partition.beginFlush();
       }
     }
 

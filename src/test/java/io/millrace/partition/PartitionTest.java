@@ -2,7 +2,6 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.Journal.TailSink;
 import io.millrace.log.ManualTime;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
@@ -75,7 +74,7 @@ class PartitionTest {
     append(Acks.NONE, 1);
     assertThat(answers).as("only acks=0 does not wait").hasSize(1);
     assertThat(partition.isFlushDue()).isTrue();
-    var flush = partition.beginFlush(TailSink.NONE);
+    var flush = partition.beginFlush();
     answers.clear();
 
     // when
@@ -87,7 +86,7 @@ class PartitionTest {
     assertThat(answers).extracting(BatchResult::baseOffset).containsExactlyInAnyOrder(0L, 1L);
     assertThat(partition.highWatermark()).isEqualTo(3);
     assertThat(partition.isFlushDue()).as("the next covers what came meanwhile").isTrue();
-    partition.onFlushed(partition.beginFlush(TailSink.NONE).run());
+    partition.onFlushed(partition.beginFlush().run());
     assertThat(answers).hasSize(3);
     assertThat(partition.isDirty()).isFalse();
   }
@@ -167,7 +166,7 @@ class PartitionTest {
 
     // then
     assertThat(answers).isEmpty();
-    partition.onFlushed(partition.beginFlush(TailSink.NONE).run());
+    partition.onFlushed(partition.beginFlush().run());
     assertThat(answers).hasSize(1);
   }
 
@@ -184,7 +183,7 @@ class PartitionTest {
 
     // then
     assertThat(answers).as("it is in the log, but not on the disk").isEmpty();
-    partition.onFlushed(partition.beginFlush(TailSink.NONE).run());
+    partition.onFlushed(partition.beginFlush().run());
     assertThat(answers).extracting(BatchResult::baseOffset).containsExactly(0L, 0L);
 
     // when
@@ -293,7 +292,7 @@ class PartitionTest {
     // given
     lead(1, ACK, SELF);
     append(Acks.ALL, 1);
-    partition.beginFlush(TailSink.NONE);
+    partition.beginFlush();
     List<String> fired = new ArrayList<>();
     new FetchWatch(1_000, () -> fired.add("news")).watch(0, partition, Isolation.UNCOMMITTED);
 

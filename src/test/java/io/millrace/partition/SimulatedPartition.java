@@ -1,6 +1,5 @@
 package io.millrace.partition;
 
-import io.millrace.log.Journal.TailSink;
 import io.millrace.log.LogTask;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.Acks;
@@ -375,7 +374,7 @@ public final class SimulatedPartition {
   /** Begins an fsync if one is due. */
   public void flush() {
     if (partition.isFlushDue()) {
-      LogTask<Long> task = partition.beginFlush(TailSink.NONE);
+      LogTask<Long> task = partition.beginFlush();
       node.sync(() -> partition.onFlushed(run(task)));
     }
   }

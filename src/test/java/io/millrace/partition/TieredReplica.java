@@ -2,7 +2,6 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.Journal.TailSink;
 import io.millrace.log.LogTask;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.Workers;
@@ -241,7 +240,7 @@ final class TieredReplica {
 
   void flush() {
     if (log.needsFlush()) {
-      partition.onFlushed(SimulatedPartition.run(partition.beginFlush(TailSink.NONE)));
+      partition.onFlushed(SimulatedPartition.run(partition.beginFlush()));
     }
   }
 

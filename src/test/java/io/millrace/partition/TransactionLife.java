@@ -3,7 +3,6 @@ package io.millrace.partition;
 import static io.millrace.partition.ReplicationHistory.check;
 
 import io.millrace.log.Batches;
-import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.log.ReadOutcome;
@@ -82,7 +81,7 @@ final class TransactionLife {
     for (int i = 0; i < STEPS; i++) {
       step();
       if (partition.isFlushDue() && random.nextBoolean()) {
-        partition.onFlushed(partition.beginFlush(Journal.TailSink.NONE).run());
+        partition.onFlushed(partition.beginFlush().run());
       }
       checkStable();
     }

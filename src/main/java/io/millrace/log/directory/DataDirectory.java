@@ -2,14 +2,16 @@ package io.millrace.log.directory;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFullException;
-import io.millrace.log.Journal;
 import io.millrace.log.KeyHistoryFolder;
 import io.millrace.log.KeyIndexFolder;
 import io.millrace.log.LogTask;
+import io.millrace.log.WriteAheadLog;
 import io.millrace.log.journal.GenerationNumbers;
+import io.millrace.log.journal.Generations;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.journal.JournaledDisk;
-import io.millrace.log.journal.WriteJournal;
+import io.millrace.log.journal.WalThreads;
+import io.millrace.log.journal.WalWriter;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
@@ -23,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,21 +69,22 @@ public final class DataDirectory implements Closeable {
   private final FailedSyncs volume;
   private final JournaledDisk guarded;
   private final JournalReplay replay;
-  private final Executor syncThreads;
-  private volatile @Nullable WriteJournal journal;
+  private final WalThreads threads;
+  private volatile @Nullable Generations journal;
+  private volatile @Nullable WriteAheadLog writer;
   private final Set<PartitionId> lacking = new HashSet<>();
   private Optional<DirectoryIdentity> identity;
   private boolean running;
 
   private DataDirectory(
-      Disk device, Path path, HostMachine machine, Closeable lock, Executor syncThreads)
+      Disk device, Path path, HostMachine machine, Closeable lock, WalThreads threads)
       throws IOException {
     this.volume = new FailedSyncs(device, path);
     Optional<PreviousStop> marked = RunningMarker.read(volume, path, machine.bootId());
     if (marked.isPresent()) {
       UnsyncedFiles.dropOwn(volume, path);
     }
-    this.syncThreads = syncThreads;
+    this.threads = threads;
     this.guarded = new JournaledDisk(volume);
     this.trash = new Trash(guarded, path);
     this.keyHistory = new KeyHistoryFolder(volume, path, PartitionDirectory::parseId);
@@ -102,7 +104,7 @@ public final class DataDirectory implements Closeable {
     this.checkpoints = new Checkpoints(disk, path, partitions, reserve, identity.isPresent());
     this.kept = new KeptDirectories(disk, path, partitions, checkpoints);
     Optional<CheckpointFile.State> state = checkpoints.stateAtStart();
-    this.replay = new JournalReplay(disk, path, new VersionMark(disk, path), syncThreads);
+    this.replay = new JournalReplay(disk, path, new VersionMark(disk, path), threads.syncs());
     boolean wasInUse =
         state.filter(CheckpointFile.State::isInUse).isPresent() || replay.showsCrash();
     this.hadMarker = marked.isPresent();
@@ -115,7 +117,7 @@ public final class DataDirectory implements Closeable {
     }
     if (stop.needsRecovery()) {
       Map<PartitionId, Path> folders = partitions.paths();
-      Set<Path> dropped = UnsyncedFiles.dropLogEnds(volume, folders, checkpoints, syncThreads);
+      Set<Path> dropped = UnsyncedFiles.dropLogEnds(volume, folders, checkpoints, threads.syncs());
       if (replay.isNeeded()) {
         replay.run(folders, dropped, checkpoints.journalGeneration());
       }
@@ -147,12 +149,12 @@ public final class DataDirectory implements Closeable {
    *     of an unknown version
    */
   public static DataDirectory open(Disk disk, Path directory, HostMachine machine) {
-    return open(disk, directory, machine, Runnable::run);
+    return open(disk, directory, machine, WalThreads.CALLER);
   }
 
-  /** The same, with threads on which the journal syncs many segments at once. */
+  /** The same, with threads for the write-ahead log. */
   public static DataDirectory open(
-      Disk disk, Path directory, HostMachine machine, Executor syncThreads) {
+      Disk disk, Path directory, HostMachine machine, WalThreads threads) {
     Path path = directory.toAbsolutePath().normalize();
     try {
       createIfMissing(disk, path);
@@ -161,7 +163,7 @@ public final class DataDirectory implements Closeable {
       }
       Closeable lock = machine.lock(path);
       try {
-        return new DataDirectory(disk, path, machine, lock, syncThreads);
+        return new DataDirectory(disk, path, machine, lock, threads);
       } catch (IOException | RuntimeException e) {
         lock.close();
         throw e;
@@ -402,8 +404,8 @@ public final class DataDirectory implements Closeable {
     if (maxBytes > 0 && replay.gaps().isEmpty()) {
       long first = GenerationNumbers.firstAfter(checkpoints.journalGeneration(), secret);
       checkpoints.noteJournalGeneration(first);
-      WriteJournal created =
-          new WriteJournal(
+      Generations created =
+          new Generations(
               volume,
               path,
               new VersionMark(volume, path),
@@ -411,14 +413,15 @@ public final class DataDirectory implements Closeable {
               first,
               checkpoints::noteJournalGeneration,
               time,
-              syncThreads);
+              threads);
       guarded.guard(created);
       journal = created;
+      writer = new WalWriter(created);
     }
   }
 
-  public Optional<Journal> journal() {
-    return Optional.ofNullable(journal);
+  public Optional<WriteAheadLog> writeAheadLog() {
+    return Optional.ofNullable(writer);
   }
 
   /** Lists the folder of the key indexes; blocks. */
@@ -439,12 +442,12 @@ public final class DataDirectory implements Closeable {
     return trash;
   }
 
-  /** See {@link WriteJournal#isErasureDue}. */
+  /** See {@link Generations#isErasureDue}. */
   public boolean isErasureDue() {
     return journal != null && journal.isErasureDue();
   }
 
-  /** See {@link WriteJournal#eraseVoidEntries}. */
+  /** See {@link Generations#eraseVoidEntries}. */
   public void eraseVoidEntries() throws IOException {
     if (journal != null) {
       journal.eraseVoidEntries();

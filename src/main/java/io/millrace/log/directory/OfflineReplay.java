@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.log.Disk;
 import io.millrace.log.journal.JournalReplay;
+import io.millrace.log.journal.WalThreads;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.IOException;
@@ -37,7 +38,8 @@ public final class OfflineReplay {
   private static Optional<Path> withJournal(Disk disk, Path inside) throws IOException {
     Path directory = isFile(disk, inside) ? inside.getParent() : inside;
     for (int up = 0; up <= 1 && directory != null; up++, directory = directory.getParent()) {
-      if (new JournalReplay(disk, directory, new VersionMark(disk, directory), Runnable::run)
+      if (new JournalReplay(
+              disk, directory, new VersionMark(disk, directory), WalThreads.CALLER.syncs())
           .isNeeded()) {
         return Optional.of(directory);
       }

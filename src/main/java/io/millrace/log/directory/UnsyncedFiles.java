@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,25 +42,21 @@ final class UnsyncedFiles {
 
   /** Drops each log's segments and indexes from its recovery point on, and returns those files. */
   static Set<Path> dropLogEnds(
-      Disk disk, Map<PartitionId, Path> folders, Checkpoints checkpoints, Executor threads)
+      Disk disk, Map<PartitionId, Path> folders, Checkpoints checkpoints, ParallelSyncs syncs)
       throws IOException {
     Set<Path> dropped = ConcurrentHashMap.newKeySet();
     Map<Map.Entry<PartitionId, Path>, IOException> failures =
-        new ParallelSyncs(threads)
-            .run(
-                folders.entrySet(),
-                log -> {
-                  Path folder = log.getValue();
-                  long point =
-                      checkpoints
-                          .of(log.getKey())
-                          .map(PartitionCheckpoint::recoveryPoint)
-                          .orElse(0L);
-                  for (String name : SegmentFiles.growingFrom(disk.list(folder), point)) {
-                    disk.dropCache(folder.resolve(name));
-                    dropped.add(folder.resolve(name));
-                  }
-                });
+        syncs.run(
+            folders.entrySet(),
+            log -> {
+              Path folder = log.getValue();
+              long point =
+                  checkpoints.of(log.getKey()).map(PartitionCheckpoint::recoveryPoint).orElse(0L);
+              for (String name : SegmentFiles.growingFrom(disk.list(folder), point)) {
+                disk.dropCache(folder.resolve(name));
+                dropped.add(folder.resolve(name));
+              }
+            });
     for (IOException failure : failures.values()) {
       if (failure instanceof TransientDiskException) {
         throw failure;

@@ -4,7 +4,7 @@ import static io.millrace.log.journal.JournalFormat.PAGE_BYTES;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
-import io.millrace.log.Journal.Tail;
+import io.millrace.log.Flush.Tail;
 import io.millrace.log.TransientDiskException;
 import io.millrace.model.PartitionId;
 import java.io.Closeable;
@@ -13,13 +13,18 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One filling of a file of the journal, with the segments of which it has bytes.
+ * One filling of a file of the write-ahead log, with the segments of which it has bytes.
  *
- * <p>Threading: under the locks of {@link WriteJournal}; {@link #covers} and the sizes from any
- * thread.
+ * <pre>
+ *   CREATED -- the state names it --> OPEN -- full, failed or released --> SEALED
+ * </pre>
+ *
+ * <p>Threading: the log's owner thread until it is sealed, then under the monitor of {@link
+ * Generations}; {@link #covers} and the sizes from any thread.
  */
 final class Generation implements Closeable {
   private final long number;
@@ -29,8 +34,14 @@ final class Generation implements Closeable {
   private final Set<PartitionId> partitions = new LinkedHashSet<>();
 
   private volatile int position = PAGE_BYTES;
-  private volatile boolean isSealed;
-  private volatile @Nullable IOException syncFailure;
+  private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.CREATED);
+  private @Nullable IOException syncFailure;
+
+  private enum Stage {
+    CREATED,
+    OPEN,
+    SEALED
+  }
 
   private Generation(long number, DiskFile file, int sizeBytes, UnsyncedSegments segments) {
     this.number = number;
@@ -79,12 +90,12 @@ final class Generation implements Closeable {
 
   /** The bytes that further blocks may have. */
   int roomBytes() {
-    return isSealed ? 0 : sizeBytes - position;
+    return stage.get() == Stage.OPEN ? sizeBytes - position : 0;
   }
 
   /** Whether so little room is left that many tails would not fit. */
   boolean isNearlyFull() {
-    return roomBytes() <= sizeBytes / 16;
+    return stage.get() != Stage.CREATED && roomBytes() <= sizeBytes / 16;
   }
 
   Set<PartitionId> partitions() {
@@ -95,13 +106,12 @@ final class Generation implements Closeable {
     return segments.size();
   }
 
-  /** Whether it takes no more entries. */
-  boolean isSealed() {
-    return isSealed;
+  void open() {
+    stage.compareAndSet(Stage.CREATED, Stage.OPEN);
   }
 
   void seal() {
-    isSealed = true;
+    stage.set(Stage.SEALED);
   }
 
   /** See {@link UnsyncedSegments#covers}. */
@@ -117,19 +127,20 @@ final class Generation implements Closeable {
     JournalFormat.putEntry(block, id, tail);
   }
 
+  /** Writes and syncs a block. */
   void write(ByteBuffer block) throws IOException {
     int at = position;
     position = at + JournalFormat.finish(block, number).remaining();
     file.write(block, at);
-  }
-
-  void sync() throws IOException {
     file.sync();
   }
 
   /** Syncs the segments of a sealed generation. A failed fsync is final, since a retry may lie. */
-  synchronized void syncSegments() throws IOException {
-    requireNoFailure();
+  void syncSegments() throws IOException {
+    if (syncFailure != null) {
+      throw new IOException(
+          "only a restart can empty the write-ahead log: " + syncFailure, syncFailure);
+    }
     try {
       segments.sync(visitor -> JournalFormat.readBlocks(file, number, position, visitor));
     } catch (TransientDiskException e) {
@@ -138,18 +149,6 @@ final class Generation implements Closeable {
       syncFailure = e;
       throw e;
     }
-    requireNoFailure();
-  }
-
-  private void requireNoFailure() throws IOException {
-    IOException failure = syncFailure;
-    if (failure != null) {
-      throw new IOException("only a restart can empty the write-ahead log: " + failure, failure);
-    }
-  }
-
-  void onSyncFailed(IOException cause) {
-    syncFailure = cause;
   }
 
   /** Makes the entries void in a way that needs no space and no further open file. */
@@ -159,7 +158,7 @@ final class Generation implements Closeable {
   }
 
   @Override
-  public synchronized void close() throws IOException {
+  public void close() throws IOException {
     if (!segments.isSynced() && syncFailure == null) {
       syncFailure = new IOException("it is closed");
     }

@@ -1,7 +1,7 @@
 package io.millrace.log.journal;
 
 import io.millrace.log.DiskFile;
-import io.millrace.log.Journal.Tail;
+import io.millrace.log.Flush.Tail;
 import io.millrace.log.segment.CheckedFile;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;

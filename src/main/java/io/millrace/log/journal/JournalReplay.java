@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +57,11 @@ public final class JournalReplay {
    */
   public record Gap(String what, long endOffset, boolean isUnwritten) {}
 
-  public JournalReplay(Disk disk, Path directory, JournalMark mark, Executor syncThreads) {
+  public JournalReplay(Disk disk, Path directory, JournalMark mark, ParallelSyncs syncs) {
     this.disk = disk;
     this.directory = directory;
     this.mark = mark;
-    this.syncs = new ParallelSyncs(syncThreads);
+    this.syncs = syncs;
   }
 
   /**

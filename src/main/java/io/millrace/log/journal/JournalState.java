@@ -92,9 +92,4 @@ record JournalState(long first, int generations, Stage stage, Set<PartitionId> p
     }
     disk.syncDirectory(directory); // Purged records must not return.
   }
-
-  static void deleteEntries(Disk disk, Path directory) throws IOException {
-    disk.delete(JournalFormat.file(directory, 0));
-    disk.delete(JournalFormat.file(directory, 1));
-  }
 }

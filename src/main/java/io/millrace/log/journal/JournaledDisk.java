@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  * moved or deleted. So no replay brings back what was removed, whoever removed it.
  */
 public final class JournaledDisk extends ForwardingDisk {
-  private volatile @Nullable WriteJournal journal;
+  private volatile @Nullable Generations journal;
 
   public JournaledDisk(Disk disk) {
     super(disk);
   }
 
-  public void guard(WriteJournal started) {
+  public void guard(Generations started) {
     journal = started;
   }
 
   private void release(Path path, long fromPosition) throws IOException {
-    WriteJournal guarded = journal;
+    Generations guarded = journal;
     if (guarded != null) {
       guarded.release(path, fromPosition);
     }
@@ -53,8 +53,8 @@ public final class JournaledDisk extends ForwardingDisk {
   }
 
   /**
-   * A file that its log and the journal may both sync. Linux reports a failed write-back to an open
-   * file only once, so it repeats the failure. A close does not wait for the journal's fsync, but
+   * A file that its log and the journal may both sync. They take turns, since Linux reports a
+   * failed write-back to an open file only once. A close does not wait for the journal's fsync, but
    * leaves the file to it. After a close, an fsync succeeds if all writes were synced before.
    */
   private final class WritableFile extends ForwardingFile {
@@ -62,7 +62,6 @@ public final class JournaledDisk extends ForwardingDisk {
     private final AtomicInteger holders = new AtomicInteger(1);
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile boolean isDirty;
-    private @Nullable IOException failure;
 
     WritableFile(Path path, DiskFile file) {
       super(file);
@@ -87,9 +86,7 @@ public final class JournaledDisk extends ForwardingDisk {
 
     @Override
     public synchronized void sync() throws IOException {
-      if (failure != null) {
-        throw new IOException("an earlier fsync of " + path + " failed: " + failure, failure);
-      } else if (holders.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0) {
+      if (holders.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0) {
         syncHeld();
       } else if (isDirty) {
         throw new ClosedChannelException();
@@ -101,10 +98,7 @@ public final class JournaledDisk extends ForwardingDisk {
         isDirty = false;
         super.sync();
       } catch (IOException e) {
-        failure = e;
-        if (journal != null) {
-          journal.onSyncFailed(path, e);
-        }
+        isDirty = true;
         throw e;
       } finally {
         leave();

@@ -2,7 +2,7 @@ package io.millrace.log.journal;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
-import io.millrace.log.Journal.Tail;
+import io.millrace.log.Flush.Tail;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.journal.JournalFormat.Entry;
 import io.millrace.model.PartitionId;

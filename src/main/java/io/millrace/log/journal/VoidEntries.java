@@ -10,8 +10,7 @@ import java.util.function.IntSupplier;
  * The part of a journal's file that may still have entries of earlier generations. They may be the
  * last copies of removed records, so they are erased unless new blocks overwrite them soon.
  *
- * <p>Threading: under the lock for releases of {@link WriteJournal}; {@link #isDue} from any
- * thread.
+ * <p>Threading: under the monitor of {@link Generations}; {@link #isDue} from any thread.
  */
 final class VoidEntries {
   private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -65,21 +64,18 @@ final class VoidEntries {
   /**
    * Overwrites them with zeros, from their end back to the blocks that count.
    *
-   * @param writing the lock under which blocks are added
    * @param liveEnd the position of the next block
    */
-  void erase(DiskFile file, Object writing, IntSupplier liveEnd) throws IOException {
+  void erase(DiskFile file, WalThreads threads, IntSupplier liveEnd) throws IOException {
     ByteBuffer zeros = ByteBuffer.allocate(STEP_BYTES);
-    int to = (int) Math.min(end, file.size());
-    while (true) {
-      synchronized (writing) {
-        int from = Math.max(liveEnd.getAsInt(), to - STEP_BYTES);
-        if (from >= to) {
-          return;
-        }
-        file.write(zeros.clear().limit(to - from), from);
-        to = from;
-      }
+    for (long left = Math.min(end, file.size()); left > liveEnd.getAsInt(); left -= STEP_BYTES) {
+      int to = (int) left;
+      threads.betweenBlocks(
+          () -> {
+            int from = Math.max(liveEnd.getAsInt(), to - STEP_BYTES);
+            file.write(zeros.clear().limit(Math.max(0, to - from)), from);
+            return from;
+          });
       file.sync();
     }
   }

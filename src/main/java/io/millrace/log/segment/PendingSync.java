@@ -2,8 +2,7 @@ package io.millrace.log.segment;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
-import io.millrace.log.Journal;
-import io.millrace.log.LogTask;
+import io.millrace.log.Flush;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -46,7 +45,7 @@ final class PendingSync {
   private long tailBytes;
   private long durableEnd;
   private long replaceableSnapshot = NONE;
-  private @Nullable Flush running;
+  private @Nullable Begun running;
   private boolean failed;
 
   PendingSync(Disk disk, Path directory, AbortedIndex abortedIndex, long durableEnd) {
@@ -100,7 +99,7 @@ final class PendingSync {
   /** The size of a small tail of the active segment, if nothing else needs a flush; otherwise 0. */
   int smallTailBytes() {
     boolean isAll = !namesChanged && !areEpochsDue && !abortedIndex.isUnsynced();
-    return isAll && tailBytes <= Journal.MAX_TAIL_BYTES ? (int) tailBytes : 0;
+    return isAll && tailBytes <= Flush.MAX_TAIL_BYTES ? (int) tailBytes : 0;
   }
 
   void appended(int sizeBytes) {
@@ -169,11 +168,11 @@ final class PendingSync {
   /**
    * Creates the flush of everything that is unsynced now; later changes belong to the next flush.
    */
-  Flush begin(Segment active, LogTail.@Nullable Copies copies, Journal.TailSink sink) {
+  Begun begin(Segment active, LogTail.@Nullable Copies copies) {
     if (running != null) {
       throw new IllegalStateException("a flush of this log is already in progress");
     }
-    Flush flush = new Flush(active, copies, sink);
+    Begun flush = new Begun(active, copies);
     tailBytes = 0;
     closedSegments.clear();
     snapshots.clear();
@@ -192,7 +191,7 @@ final class PendingSync {
    * @throws IllegalStateException if none is in progress
    */
   void done(long flushedEnd) {
-    Flush flush = running;
+    Begun flush = running;
     if (failed) {
       return;
     } else if (flush == null || flushedEnd != flush.end) {
@@ -216,7 +215,7 @@ final class PendingSync {
     }
     appended = true;
     requireEpochs();
-    Flush flush = begin(active, null, Journal.TailSink.NONE);
+    Begun flush = begin(active, null);
     flush.sync();
     done(flush.end);
   }
@@ -237,7 +236,7 @@ final class PendingSync {
    * again.
    */
   void retryAll() {
-    Flush flush = running;
+    Begun flush = running;
     running = null;
     if (flush == null) {
       return;
@@ -253,10 +252,18 @@ final class PendingSync {
     appended = true;
   }
 
-  private void retryEpochs(Flush flush) {
+  private void retryEpochs(Begun flush) {
     epochs = epochs == null ? flush.epochs : epochs;
     unstoredEpochStart = Math.min(unstoredEpochStart, flush.unstoredEpochStart);
     requireEpochs();
+  }
+
+  /** Keeps the tail of a flush in progress from the write-ahead log, before the log is cut. */
+  void beforeTruncation() {
+    Begun flush = running;
+    if (flush != null) {
+      flush.withdrawTail();
+    }
   }
 
   /**
@@ -310,7 +317,7 @@ final class PendingSync {
     }
   }
 
-  final class Flush implements LogTask<Long> {
+  final class Begun implements Flush {
     private final int smallTailBytes = smallTailBytes();
     private final List<Segment> closedSegments = List.copyOf(PendingSync.this.closedSegments);
     private final List<PendingSnapshot> snapshots = List.copyOf(PendingSync.this.snapshots);
@@ -320,18 +327,32 @@ final class PendingSync {
     private final boolean namesChanged = PendingSync.this.namesChanged;
     private final @Nullable DiskFile active;
     private final long end;
-    private final Journal.TailSink sink;
-    private final Journal.@Nullable Tail tail;
+    private @Nullable Tail tail;
+    private @Nullable IOException tailFailure;
     private long ceiling = Long.MAX_VALUE;
 
-    private Flush(Segment activeSegment, LogTail.@Nullable Copies copies, Journal.TailSink sink) {
-      this.sink = sink;
+    private Begun(Segment activeSegment, LogTail.@Nullable Copies copies) {
       this.active = appended ? activeSegment.openWriter().orElse(null) : null;
       this.tail =
           active != null && smallTailBytes > 0
               ? activeSegment.tail(active, smallTailBytes, copies)
               : null;
       this.end = activeSegment.nextOffset();
+    }
+
+    @Override
+    public synchronized void offerTail(Receiver receiver) {
+      try {
+        if (tail != null) {
+          receiver.take(tail);
+        }
+      } catch (IOException e) {
+        tailFailure = e;
+      }
+    }
+
+    private synchronized void withdrawTail() {
+      tail = null;
     }
 
     @Override
@@ -368,7 +389,9 @@ final class PendingSync {
       for (PendingSnapshot snapshot : snapshots) {
         snapshot.deleteReplaced(disk, directory);
       }
-      if (active != null && (tail == null || !sink.take(tail))) {
+      if (tailFailure != null) {
+        throw tailFailure;
+      } else if (active != null) {
         active.sync();
       }
     }

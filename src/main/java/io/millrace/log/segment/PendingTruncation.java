@@ -107,6 +107,7 @@ final class PendingTruncation {
     return () -> {
       synchronized (state.pending()) {
         try {
+          state.pending().beforeTruncation();
           change.run();
         } catch (IOException e) {
           state.pending().truncationFailed();

@@ -2,7 +2,7 @@ package io.millrace.log.segment;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
-import io.millrace.log.Journal;
+import io.millrace.log.Flush;
 import io.millrace.log.TransientDiskException;
 import io.millrace.record.BatchHeader;
 import java.io.IOException;
@@ -112,9 +112,9 @@ final class Segment {
   }
 
   /** The last bytes of the segment, which were written to this file. */
-  Journal.Tail tail(DiskFile file, int bytes, LogTail.@Nullable Copies copies) {
+  Flush.Tail tail(DiskFile file, int bytes, LogTail.@Nullable Copies copies) {
     int position = sizeBytes - bytes;
-    return new Journal.Tail(
+    return new Flush.Tail(
         log.path(),
         file,
         baseOffset,

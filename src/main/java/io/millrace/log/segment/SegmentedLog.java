@@ -1,7 +1,7 @@
 package io.millrace.log.segment;
 
 import io.millrace.log.AppendOutcome;
-import io.millrace.log.Journal;
+import io.millrace.log.Flush;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.Preparation;
@@ -257,18 +257,18 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public LogTask<Long> beginFlush() {
     requireEpochs();
-    return beginFlush(Journal.TailSink.NONE);
+    return beginAwaitedFlush();
   }
 
   @Override
-  public LogTask<Long> beginFlush(Journal.TailSink sink) {
+  public Flush beginAwaitedFlush() {
     if (isSnapshotDue()) {
       bytesAtSnapshot = endPosition();
       long end = state.endOffset();
       state.pending().snapshot(end, ProducerSnapshot.encode(state.producers(), end));
     }
     Segment active = state.segments().active();
-    return state.pending().begin(active, state.window().tail().copiesOf(active), sink);
+    return state.pending().begin(active, state.window().tail().copiesOf(active));
   }
 
   @Override

@@ -2,10 +2,10 @@ package io.millrace.partition.storage;
 
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
-import io.millrace.log.Journal;
 import io.millrace.log.KeyHistoryFolder;
 import io.millrace.log.LogTask;
 import io.millrace.log.TransientDiskException;
+import io.millrace.log.WriteAheadLog;
 import io.millrace.log.directory.Checkpoints;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.KeptDirectories.Kept;
@@ -252,8 +252,8 @@ public final class DirectoryLogs implements PartitionLogs {
   }
 
   @Override
-  public Optional<Journal> journal() {
-    return directory.journal();
+  public Optional<WriteAheadLog> writeAheadLog() {
+    return directory.writeAheadLog();
   }
 
   @Override

@@ -1,8 +1,7 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.log.Journal;
+import io.millrace.log.Flush;
 import io.millrace.log.LogTask;
-import io.millrace.log.Workers;
 import io.millrace.log.history.KeyHistoryIndex;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
@@ -70,25 +69,17 @@ final class HostedPartition {
     return flushing;
   }
 
-  /** Runs a flush that is due, on workers that sync the sink before they report it as done. */
-  void flush(
-      Workers workers,
-      Journal.TailSink sink,
-      Consumer<Long> whenDone,
-      Consumer<IOException> whenFailed) {
+  /** Begins a flush that is due; {@link #endFlush} must follow. */
+  Flush beginFlush() {
     flushing = true;
-    workers.run(
-        partition.beginFlush(sink),
-        durable -> {
-          flushing = false;
-          whenDone.accept(durable);
-          proceed();
-        },
-        failure -> {
-          flushing = false;
-          whenFailed.accept(failure);
-          proceed();
-        });
+    return partition.beginFlush();
+  }
+
+  /** Reports the outcome of the flush, and then runs what has waited for it. */
+  void endFlush(Runnable report) {
+    flushing = false;
+    report.run();
+    proceed();
   }
 
   /**

@@ -27,7 +27,7 @@ public final class NodeLimits {
   private final ScrubCycle scrubCycle = new ScrubCycle();
   private final Admission queueReads;
   private final MessageIdMemory messageIds;
-  private final AtomicInteger jointFlushes = new AtomicInteger();
+  private final AtomicInteger awaitedFlushes = new AtomicInteger();
   private final Map<Tasks.Pool, AtomicInteger> waitingReads =
       Map.of(Tasks.Pool.READ, new AtomicInteger(), Tasks.Pool.DOWNLOAD, new AtomicInteger());
 
@@ -75,9 +75,9 @@ public final class NodeLimits {
     return appendFiles;
   }
 
-  /** The number of partitions that {@link JointFlushes} are flushing. */
-  AtomicInteger jointFlushes() {
-    return jointFlushes;
+  /** The number of running flushes for which acknowledgements wait. */
+  AtomicInteger awaitedFlushes() {
+    return awaitedFlushes;
   }
 
   /** The cycle of the scrubbers, which read nothing until it is started. */

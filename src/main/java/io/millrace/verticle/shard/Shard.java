@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -142,18 +141,14 @@ final class Shard {
   }
 
   private static FlushScheduler flushScheduler(ShardEnvironment environment, Tasks tasks) {
-    AtomicInteger running = environment.limits().jointFlushes();
     return new FlushScheduler(
         environment.time(),
         environment.metrics(),
         environment.settings().get(ServerSettings.BACKGROUND_THREADS),
         environment.limits().appendFiles(),
         tasks,
-        environment
-            .logs()
-            .journal()
-            .map(journal -> new JointFlushes(journal, tasks.on(Tasks.Pool.JOURNAL), running))
-            .orElse(null));
+        environment.logs().writeAheadLog().orElse(null),
+        environment.limits().awaitedFlushes());
   }
 
   private ReplicaFetchHandler replicaFetchHandler(

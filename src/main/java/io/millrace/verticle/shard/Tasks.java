@@ -22,8 +22,6 @@ interface Tasks {
     FLUSH,
     /** Fsyncs of single partitions for which acknowledgements wait. */
     AWAITED_FLUSH,
-    /** One group of {@link JointFlushes} for each shard, and the upkeep of the journal. */
-    JOURNAL,
     MAINTENANCE,
     RECOVERY,
     UPLOAD,
@@ -42,6 +40,9 @@ interface Tasks {
 
   <T extends @org.jspecify.annotations.Nullable Object> void run(
       Pool pool, LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed);
+
+  /** Runs a callback on the shard's thread, after this call has returned; from any thread. */
+  void handBack(Runnable callback);
 
   /** One of the pools. */
   default Workers on(Pool pool) {

@@ -48,7 +48,6 @@ final class WorkerTasks implements Tasks, AutoCloseable {
     executors.put(Pool.PREPARE, pool(vertx, "log-prepare", limits.shards() + 1));
     executors.put(Pool.FLUSH, pool(vertx, "log-flush", background));
     executors.put(Pool.AWAITED_FLUSH, pool(vertx, "log-flush-ack", MAX_AWAITED_FLUSHES));
-    executors.put(Pool.JOURNAL, pool(vertx, "log-journal", limits.shards() + 1));
     executors.put(Pool.MAINTENANCE, pool(vertx, "log-maintenance", background));
     executors.put(
         Pool.RECOVERY, pool(vertx, "log-recovery", settings.get(ServerSettings.RECOVERY_THREADS)));
@@ -92,7 +91,12 @@ final class WorkerTasks implements Tasks, AutoCloseable {
 
   private void finish(Pool pool, Runnable outcome) {
     count(pool, -1);
-    home.runOnContext(ignored -> handBack.accept(outcome));
+    handBack(outcome);
+  }
+
+  @Override
+  public void handBack(Runnable callback) {
+    home.runOnContext(ignored -> handBack.accept(callback));
   }
 
   /** Runs a task, and returns the call of the callback that is due. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Batches;
 import io.millrace.log.Disk;
-import io.millrace.log.Journal;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.segment.LogLimits;
@@ -24,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -84,7 +84,8 @@ final class JournalCrashes {
       logs.get(number).log = open(data, logs.get(number).id);
     }
     // The order in which names reach the disk matters only just before their sync.
-    disk.observe(next -> stopInEachWay(next.path().equals(ROOT) ? 8 * SEEDS : SEEDS));
+    disk.observe(
+        next -> stopInEachWay(next.path().equals(ROOT) ? 4 * SEEDS * namesBefore() : SEEDS));
     write(2);
     disk.setSpace(new Disk.Space(1, 0));
     write(4);
@@ -104,7 +105,9 @@ final class JournalCrashes {
     disk.setCapacityBytes(usedBytes);
     truncate(logs.get(1));
     disk.setCapacityBytes(Long.MAX_VALUE);
-    write(3);
+    write(1);
+    machine.pass(60_000);
+    write(2);
     for (Expected each : logs) {
       each.log.close().run();
     }
@@ -115,20 +118,27 @@ final class JournalCrashes {
     assertThat(identity(disk)).contains("version=1");
   }
 
+  /** The number of files that were just deleted, plus one. */
+  private int namesBefore() {
+    return 1
+        + (int)
+            disk.operations().reversed().stream()
+                .skip(1)
+                .takeWhile(one -> one.kind() == DiskOperation.Kind.DELETE)
+                .count();
+  }
+
   private void write(int count) throws IOException {
-    Journal journal = data.journal().orElseThrow();
     for (int last = rounds + count; rounds < last; rounds++) {
-      journal.maintenance().ifPresent(Batches::run);
-      Journal.Commit commit = journal.begin();
+      Map<PartitionId, SegmentedLog> written = new LinkedHashMap<>();
       for (Expected each : logs) {
         String value = "%0300d".formatted(values++);
         each.written.add(value);
         each.log.append(Batches.of(SimulatedMachine.NOW_MS, value), rounds / 3);
-        each.log.beginFlush(commit.sinkFor(each.id)).run();
+        written.put(each.id, each.log);
       }
-      commit.sync();
+      SharedFlushes.run(data, written);
       for (Expected each : logs) {
-        each.log.flushed(each.written.size());
         each.acknowledged = each.written.size();
         each.recoveryPoint = each.log.recoveryPoint();
         if (rounds % 2 == each.id.partition()) {
@@ -250,7 +260,7 @@ final class JournalCrashes {
     return open(in, id, OpenRequest.UNKNOWN_OFFSET);
   }
 
-  private static SegmentedLog open(DataDirectory in, PartitionId id, long recoveryPoint)
+  static SegmentedLog open(DataDirectory in, PartitionId id, long recoveryPoint)
       throws IOException {
     TopicPartition name = new TopicPartition(new TopicName("orders"), id.partition());
     return SegmentedLog.open(

@@ -13,15 +13,16 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.Batches;
-import io.millrace.log.Journal;
 import io.millrace.log.LostRecordsException;
 import io.millrace.log.ManualTime;
 import io.millrace.log.NioDisk;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.directory.OfflineReplay;
+import io.millrace.log.directory.PreviousStop;
 import io.millrace.log.segment.CheckedFile;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.simulation.Loss;
+import io.millrace.log.simulation.SharedFlushes;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Removal;
 import io.millrace.model.TopicPartition;
@@ -52,7 +53,7 @@ final class JournalLossTest {
   void start() throws IOException {
     node = StorageNode.withRecords();
     node.directory.useJournal(64 << 10, 0, time);
-    node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    node.directory.writeAheadLog().orElseThrow().admits(new PartitionId(ID.topicId(), 9), 1);
     stateWithoutPartitions = node.disk.bytes(STATE);
     for (int i = 0; i < 3; i++) {
       write();
@@ -128,7 +129,7 @@ final class JournalLossTest {
     }
     if (since.equals("a later journal")) {
       node.directory.useJournal(64 << 10, -1L << 50, time);
-      node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+      prepareLog();
     }
     node.log(ID).truncateTo(36, Removal.Cut.DIVERGED).run();
     node.log(ID).append(Batches.of(System.currentTimeMillis(), "new"), EPOCH);
@@ -156,7 +157,7 @@ final class JournalLossTest {
       node.directory.useJournal(64 << 10, -7, time);
     }
     node.log(ID).truncateTo(36, Removal.Cut.DIVERGED).run();
-    node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    prepareLog();
     StorageNode.append(node.log(ID), 2, EPOCH);
     node.checkpoint();
     write();
@@ -182,7 +183,7 @@ final class JournalLossTest {
     node.kill();
     node.start(ALONE);
     node.directory.useJournal(64 << 10, -7, time);
-    node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    prepareLog();
     write();
     write();
     node.losePower();
@@ -265,7 +266,7 @@ final class JournalLossTest {
     // given
     for (int round = 0; round < 2; round++) {
       node.log(ID).truncateTo(35, Removal.Cut.DIVERGED).run();
-      node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+      prepareLog();
       write();
       write();
     }
@@ -352,7 +353,7 @@ final class JournalLossTest {
     // given
     for (int end : List.of(37, 36)) {
       node.log(ID).truncateTo(end, Removal.Cut.DIVERGED).run();
-      node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+      prepareLog();
       write();
       write();
     }
@@ -416,7 +417,7 @@ final class JournalLossTest {
                     .decode(bytes)
                     .toString()
                     .contains(values(37, 38).get(0)));
-    node.directory.journal().orElseThrow().maintenance().orElseThrow().run();
+    prepareLog();
     write();
     write();
     node.losePower();
@@ -434,7 +435,7 @@ final class JournalLossTest {
     node.losePower();
 
     // then
-    assertThat(node.directory.journal().orElseThrow().roomBytes()).isZero();
+    assertThat(node.directory.writeAheadLog().orElseThrow().roomBytes()).isZero();
     assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 39));
   }
 
@@ -451,6 +452,39 @@ final class JournalLossTest {
     node.losePower();
 
     // then
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+  }
+
+  @Test
+  void shouldNotCallItALossIfTheDiskDoesNotTakeTheReplay() throws IOException {
+    // given
+    node.losePower();
+    node.disk.failWhen(one -> one.kind().isSync() && one.path().equals(StorageNode.segment(30)));
+
+    // when
+    Throwable refusal = catchThrowable(() -> node.start(ALONE));
+    node.kill();
+
+    // then
+    assertThat(refusal)
+        .isNotInstanceOf(LostRecordsException.class)
+        .hasMessageContainingAll("repair", "keep write-journal.*")
+        .hasMessageNotContaining("accept-loss");
+    assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
+  }
+
+  @Test
+  void shouldReplayAfterAWriteBackHasFailedUnnoticed() throws IOException {
+    // given
+    node.disk.failWriteBacks();
+    node.kill();
+
+    // when
+    node.start(ALONE);
+
+    // then
+    assertThat(node.directory.previousStop()).isEqualTo(PreviousStop.MACHINE_LOST);
+    node.losePower();
     assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 38));
   }
 
@@ -524,10 +558,12 @@ final class JournalLossTest {
     PartitionLog log = node.log(ID);
     String value = values(log.endOffset(), log.endOffset() + 1).get(0);
     log.append(Batches.of(System.currentTimeMillis(), value), EPOCH);
-    Journal.Commit commit = node.directory.journal().orElseThrow().begin();
-    long end = log.beginFlush(commit.sinkFor(ID)).run();
-    commit.sync();
-    log.flushed(end);
+    SharedFlushes.run(node.directory, Map.of(ID, log));
+  }
+
+  /** A tail that is not admitted starts the upkeep. */
+  private void prepareLog() {
+    node.directory.writeAheadLog().orElseThrow().admits(ID, Integer.MAX_VALUE);
   }
 
   private Path inflict(String damage) throws IOException {

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** One partition's tasks, and the scheduler that begins its fsyncs. */
@@ -37,7 +38,8 @@ class HostedPartitionTest {
   private final QueuedTasks tasks = new QueuedTasks();
   private final ManualTime time = new ManualTime();
   private final FlushScheduler flushes =
-      new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null);
+      new FlushScheduler(
+          time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null, new AtomicInteger());
   private final TopicMeters meters = new TopicMeters(Metrics.NONE);
   private final List<String> events = new ArrayList<>();
 
@@ -189,11 +191,13 @@ class HostedPartitionTest {
     // when
     tasks.failNext(new DiskFullException("no space", new IOException("ENOSPC")));
     flushes.run();
+    flushes.afterEvent();
 
     // then
     assertThat(tasks.waiting()).as("not at once").isZero();
     time.advanceMs(1_000);
     flushes.run();
+    flushes.afterEvent();
     tasks.runAll();
     assertThat(answers).extracting(BatchResult::error).containsExactly(ErrorCode.NONE);
   }
@@ -202,7 +206,8 @@ class HostedPartitionTest {
   void shouldKeepNoMoreFilesOpenThanItMay() {
     // given
     FlushScheduler few =
-        new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 2, 32), tasks, null);
+        new FlushScheduler(
+            time, Metrics.NONE, 2, new AppendFiles(() -> 2, 32), tasks, null, new AtomicInteger());
     List<InMemoryLog> logs = List.of(new InMemoryLog(), new InMemoryLog(), new InMemoryLog());
 
     // when

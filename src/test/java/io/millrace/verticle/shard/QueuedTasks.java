@@ -35,6 +35,11 @@ final class QueuedTasks implements Tasks {
         });
   }
 
+  @Override
+  public void handBack(Runnable callback) {
+    queue.add(failure -> callback.run());
+  }
+
   int waiting() {
     return queue.size();
   }

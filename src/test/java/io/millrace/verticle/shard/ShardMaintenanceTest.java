@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.TypedBus;
 import io.millrace.link.Mirrors;
 import io.millrace.log.DiskFullException;
-import io.millrace.log.Journal.TailSink;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.log.OpenFilesException;
@@ -38,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,7 +100,14 @@ class ShardMaintenanceTest {
         new ShardMaintenance(
             environment,
             tasks,
-            new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null));
+            new FlushScheduler(
+                time,
+                Metrics.NONE,
+                2,
+                new AppendFiles(() -> 100, 1),
+                tasks,
+                null,
+                new AtomicInteger()));
     hosted = hosted(log);
     upkeep.onOpened(hosted);
   }
@@ -272,7 +279,7 @@ class ShardMaintenanceTest {
     tasks.runAll();
     tasks.pools.clear();
     append();
-    LogTask<Long> flush = hosted.partition().beginFlush(TailSink.NONE);
+    LogTask<Long> flush = hosted.partition().beginFlush();
     hosted.partition().onFlushed(flush.run());
     upkeep.onUpkeepTick();
     upkeep.onTick();
@@ -325,13 +332,20 @@ class ShardMaintenanceTest {
     InMemoryLog records = new InMemoryLog();
     hosted = hosted(records, number);
     append();
-    hosted.partition().onFlushed(hosted.partition().beginFlush(TailSink.NONE).run());
+    hosted.partition().onFlushed(hosted.partition().beginFlush().run());
     records.setCold(true);
     ShardMaintenance shard =
         new ShardMaintenance(
             environment,
             tasks,
-            new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null));
+            new FlushScheduler(
+                time,
+                Metrics.NONE,
+                2,
+                new AppendFiles(() -> 100, 1),
+                tasks,
+                null,
+                new AtomicInteger()));
     shard.onOpened(hosted);
     shard.onUpkeepTick();
     return shard;

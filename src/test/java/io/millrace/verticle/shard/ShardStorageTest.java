@@ -8,7 +8,6 @@ import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.link.Mirrors;
 import io.millrace.log.Batches;
 import io.millrace.log.Disk;
-import io.millrace.log.Journal;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.log.PartitionLog;
@@ -143,7 +142,9 @@ final class ShardStorageTest {
         .limits()
         .scrubCycle()
         .start(Optional.empty(), progress -> {}, time.monotonicNanos());
-    flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null);
+    flushes =
+        new FlushScheduler(
+            time, Metrics.NONE, 2, new AppendFiles(() -> 100, 1), tasks, null, new AtomicInteger());
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     logChanges = new LogChanges(logs, flushes, upkeep);
     ReplicaFetcher idle =
@@ -542,7 +543,7 @@ final class ShardStorageTest {
     reply(3, 0, -1, batch(3));
     follow(2, List.of(OTHER), true);
     Partition partition = partitions.get(ID).orElseThrow().partition();
-    LogTask<Long> flush = partition.beginFlush(Journal.TailSink.NONE);
+    LogTask<Long> flush = partition.beginFlush();
     disk.fullWhen(operation -> operation.path().toString().contains("stray"));
     reply(4, 0, 3, Optional.empty());
     int operations = disk.operations().size();

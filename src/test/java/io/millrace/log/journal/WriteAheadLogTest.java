@@ -2,22 +2,27 @@ package io.millrace.log.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.millrace.log.Batches;
 import io.millrace.log.Disk;
-import io.millrace.log.Journal;
+import io.millrace.log.Flush;
 import io.millrace.log.ManualTime;
+import io.millrace.log.WriteAheadLog;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.OpenRequest;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentedLog;
+import io.millrace.log.simulation.DiskOperation;
 import io.millrace.log.simulation.Loss;
+import io.millrace.log.simulation.SharedFlushes;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.log.simulation.SimulatedMachine;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Removal;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -26,19 +31,23 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The size of the journal, and the release of its generations. */
-final class WriteJournalTest {
+/** The size of the write-ahead log, and the release of its generations. */
+final class WriteAheadLogTest {
   private static final Path ROOT = Path.of("/data");
   private static final Path FIRST_FILE = ROOT.resolve("write-journal.0");
   private static final Path SEGMENT = SegmentFiles.log(ROOT.resolve("orders-0"), 0);
@@ -47,8 +56,9 @@ final class WriteJournalTest {
   private final SimulatedDisk disk = new SimulatedDisk();
   private final ManualTime time = new ManualTime();
   private final List<SegmentedLog> logs = new ArrayList<>();
+  private Executor upkeep = Runnable::run;
   private DataDirectory data;
-  private Journal journal;
+  private WriteAheadLog journal;
 
   @ParameterizedTest
   @CsvSource({
@@ -103,23 +113,106 @@ final class WriteJournalTest {
   }
 
   @Test
-  void shouldSyncTheSegmentsOfTailsThatItHasNoRoomFor() throws IOException {
+  void shouldRefuseTheTailsThatItHasNoRoomFor() throws IOException {
     // given
     disk.setSpace(new Disk.Space(4 * MIB, 4 * MIB));
-    List<Runnable> handedOut = new ArrayList<>();
-    start(
-        14,
-        task -> {
-          handedOut.add(task);
-          task.run();
+    start(14, Runnable::run);
+
+    // when
+    Set<PartitionId> shared = write(60_000);
+
+    // then
+    assertThat(shared).as("each file has room for four").hasSize(8);
+    assertThat(endsAfterAPowerLoss()).containsOnly(1L);
+  }
+
+  @Test
+  void shouldTakeWritesBeforeEachStepOfARelease() throws IOException {
+    // given
+    List<Runnable> upkeepTasks = new ArrayList<>();
+    upkeep = upkeepTasks::add;
+    start(2, Runnable::run);
+    write(10);
+    upkeepTasks.removeFirst().run();
+    write(10);
+    SegmentedLog removed = logs.remove(1);
+    List<Boolean> wasShared = new ArrayList<>();
+    AtomicBoolean isWriting = new AtomicBoolean();
+    disk.observe(
+        step -> {
+          if (step.kind().isSync()
+              && !step.path().startsWith(ROOT.resolve("orders-1"))
+              && isWriting.compareAndSet(false, true)) {
+            List<Path> synced = assertDoesNotThrow(this::syncsOfAWrite);
+            wasShared.add(synced.equals(List.of(ROOT.resolve("write-journal.1"))));
+            isWriting.set(false);
+          }
         });
 
     // when
-    write(60_000);
+    removed.truncateTo(0, Removal.Cut.DIVERGED).run();
 
     // then
-    assertThat(handedOut).as("each file has room for four").hasSize(6);
-    assertThat(endsAfterAPowerLoss()).containsOnly(1L);
+    assertThat(wasShared).hasSizeGreaterThan(3).containsOnly(true);
+  }
+
+  private List<Path> syncsOfAWrite() throws IOException {
+    int before = disk.operations().size();
+    write(10);
+    return disk.operations().stream()
+        .skip(before)
+        .filter(one -> one.kind().isSync())
+        .map(DiskOperation::path)
+        .toList();
+  }
+
+  @Test
+  void shouldRefuseATailWhoseLogWasTruncatedMeanwhile() throws IOException {
+    // given
+    start(1, Runnable::run);
+    write(10);
+    SegmentedLog log = logs.getFirst();
+    log.append(Batches.sized(time.wallClockMs(), 1, 10), 0);
+    Flush flush = log.beginAwaitedFlush();
+    log.truncateTo(1, Removal.Cut.DIVERGED).run();
+    Map<PartitionId, Long> durableEnds = new HashMap<>();
+
+    // when
+    journal.submit(Map.of(idOf(0), flush), durableEnds::putAll);
+
+    // then
+    assertThat(durableEnds).isEmpty();
+    assertThat(endsAfterAPowerLoss()).containsExactly(1L);
+  }
+
+  @Test
+  void shouldRefuseAPartitionUntilItsStateListsIt() throws IOException {
+    // given
+    start(2, Runnable::run);
+    SegmentedLog newcomer = logs.remove(1);
+    write(10);
+    newcomer.append(Batches.sized(time.wallClockMs(), 1, 10), 0);
+    Map<PartitionId, Long> durableEnds = new HashMap<>();
+
+    // when
+    journal.submit(Map.of(idOf(1), newcomer.beginAwaitedFlush()), durableEnds::putAll);
+
+    // then
+    assertThat(durableEnds).isEmpty();
+    assertThat(journal.admits(idOf(1), 100)).isTrue();
+  }
+
+  @Test
+  void shouldFailTheFlushOfASegmentThatSomebodyHasDeleted() throws IOException {
+    // given
+    start(2, Runnable::run);
+    logs.getFirst().append(Batches.sized(time.wallClockMs(), 1, 10), 0);
+
+    // when
+    disk.delete(SEGMENT);
+
+    // then
+    assertThatThrownBy(() -> write(10)).hasMessageContaining(SEGMENT + " was deleted");
   }
 
   @Test
@@ -164,9 +257,7 @@ final class WriteJournalTest {
     disk.flipByte(SEGMENT, written.length - 1);
 
     // when
-    Journal.Commit commit = journal.begin();
-    log.beginFlush(commit.sinkFor(idOf(0))).run();
-    commit.sync();
+    SharedFlushes.run(data, Map.of(idOf(0), log));
 
     // then
     assertThat(disk.bytes(FIRST_FILE))
@@ -186,7 +277,8 @@ final class WriteJournalTest {
 
     // then
     assertThat(disk.list(ROOT)).noneMatch(name -> name.startsWith("write-journal"));
-    assertThat(journal.maintenance()).isEmpty();
+    assertThat(journal.admits(idOf(0), 1)).isFalse();
+    assertThat(journal.roomBytes()).isZero();
     assertThat(endsAfterAPowerLoss()).containsExactly(2L, 2L);
   }
 
@@ -223,26 +315,29 @@ final class WriteJournalTest {
   }
 
   private void start(int partitions, Executor syncThreads) throws IOException {
-    data = DataDirectory.open(disk, ROOT, new SimulatedMachine("first"), syncThreads);
+    data =
+        DataDirectory.open(
+            disk,
+            ROOT,
+            new SimulatedMachine("first"),
+            new WalThreads(Runnable::run, upkeep, new ParallelSyncs(syncThreads)));
     data.establish(new DirectoryIdentity("c", new NodeId(1), "d"));
     data.markRunning();
     data.useJournal(1 << 30, 0, time);
-    journal = data.journal().orElseThrow();
+    journal = data.writeAheadLog().orElseThrow();
     for (int number = 0; number < partitions; number++) {
       logs.add(open(data, number));
     }
   }
 
-  /** Appends a record to each log, and syncs them together. */
-  private void write(int valueBytes) throws IOException {
-    journal.maintenance().ifPresent(Batches::run);
-    Journal.Commit commit = journal.begin();
+  /** Appends a record to each log, and syncs them together. Returns those that shared. */
+  private Set<PartitionId> write(int valueBytes) throws IOException {
+    Map<PartitionId, SegmentedLog> written = new LinkedHashMap<>();
     for (int number = 0; number < logs.size(); number++) {
       logs.get(number).append(Batches.sized(time.wallClockMs(), 1, valueBytes), 0);
-      logs.get(number).beginFlush(commit.sinkFor(idOf(number))).run();
+      written.put(idOf(number), logs.get(number));
     }
-    commit.sync();
-    logs.forEach(log -> log.flushed(log.endOffset()));
+    return SharedFlushes.run(data, written);
   }
 
   private List<Long> endsAfterAPowerLoss() throws IOException {

@@ -4,10 +4,11 @@ import static io.millrace.verticle.shard.Tasks.Pool.AWAITED_FLUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Batches;
-import io.millrace.log.Journal;
+import io.millrace.log.Flush;
 import io.millrace.log.ManualTime;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.journal.WalThreads;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.OpenRequest;
@@ -41,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The fsyncs and answers of writes to three partitions with the default flush.mode. */
-final class JointFlushesTest {
+final class FlushSchedulerTest {
   private static final NodeId SELF = new NodeId(1);
   private static final Path ROOT = Path.of("/data");
 
@@ -54,10 +55,15 @@ final class JointFlushesTest {
   private final List<HostedPartition> partitions = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
 
-  /** The first write creates the journal, and the second is listed in it. */
+  /** The first write creates the write-ahead log. */
   @BeforeEach
   void start() throws IOException {
-    data = DataDirectory.open(disk, ROOT, new SimulatedMachine("boot"));
+    data =
+        DataDirectory.open(
+            disk,
+            ROOT,
+            new SimulatedMachine("boot"),
+            new WalThreads(Runnable::run, tasks::handBack, WalThreads.CALLER.syncs()));
     data.establish(new DirectoryIdentity("c", SELF, "d"));
     data.useJournal(40 << 20, 0, time);
     flushes =
@@ -67,8 +73,8 @@ final class JointFlushesTest {
             2,
             new AppendFiles(() -> 100, 1),
             tasks,
-            new JointFlushes(
-                data.journal().orElseThrow(), tasks.on(Tasks.Pool.JOURNAL), runningOnNode));
+            data.writeAheadLog().orElseThrow(),
+            runningOnNode);
     for (int number = 0; number < 3; number++) {
       partitions.add(host("orders", number));
     }
@@ -170,7 +176,7 @@ final class JointFlushesTest {
     finish();
 
     // then
-    assertThat(recoveryPoints()).containsExactly(5L, 5L, 3L);
+    assertThat(recoveryPoints()).containsExactly(3L, 5L, 5L);
     flushes.run();
     flushes.afterEvent();
     finish();
@@ -233,7 +239,7 @@ final class JointFlushesTest {
   @Test
   void shouldWriteLargeBatchesOnce() {
     // when
-    write(2, Journal.MAX_TAIL_BYTES);
+    write(2, Flush.MAX_TAIL_BYTES);
     finish();
 
     // then
