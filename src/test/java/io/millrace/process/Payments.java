@@ -58,9 +58,14 @@ final class Payments {
     acknowledged.addAll(values);
   }
 
+  /** The number of acknowledged records in each partition. */
+  long rounds() {
+    return acknowledged.size() / PARTITIONS;
+  }
+
   /** Commits the end of partition 0. */
   void commit() throws Exception {
-    long offset = acknowledged.size() / PARTITIONS;
+    long offset = rounds();
     try (Admin admin = kafka.admin()) {
       admin
           .alterConsumerGroupOffsets(

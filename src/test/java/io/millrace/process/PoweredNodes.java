@@ -3,6 +3,7 @@ package io.millrace.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.TestNodes;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,8 @@ final class PoweredNodes implements AutoCloseable {
   private final Map<Integer, BrokerProcess> running = new HashMap<>();
   private final Set<Integer> mounted = new HashSet<>();
 
+  private final Set<Path> pools = new HashSet<>();
+
   PoweredNodes(TestNodes plan) {
     this.plan = plan;
   }
@@ -39,6 +42,47 @@ final class PoweredNodes implements AutoCloseable {
       Files.delete(plan.data(node).resolve("lost+found"));
     }
     return true;
+  }
+
+  /** Creates volumes whose blocks come from a pool, as thin volumes of LVM do. */
+  void formatThin(String fileSystem) throws IOException {
+    for (int node : plan.ids()) {
+      Files.createDirectories(plan.data(node));
+      Path pool = Files.createDirectories(pool(node));
+      run("mount", "-t", "tmpfs", "-o", "size=450m", "none", pool.toString());
+      pools.add(pool);
+      run("truncate", "-s", "400M", image(node));
+      run("mkfs." + fileSystem, "-q", image(node));
+      run("fallocate", "-l", "400M", image(node)); // The file system's own journal must not fail.
+      run("mount", "-o", "loop", image(node), plan.data(node).toString());
+      mounted.add(node);
+      Files.deleteIfExists(plan.data(node).resolve("lost+found"));
+    }
+  }
+
+  /** Lets the write-backs of all new blocks fail, until the result is closed. */
+  Closeable exhaustPool(int node) throws IOException {
+    run("fstrim", plan.data(node).toString());
+    Path filler = pool(node).resolve("filler");
+    long freeBytes = Files.getFileStore(pool(node)).getUsableSpace();
+    run("fallocate", "-l", String.valueOf(freeBytes), filler.toString());
+    return () -> Files.delete(filler);
+  }
+
+  /** Has the kernel write a volume's cache back; false if that fails. */
+  boolean writeBack(int node) throws IOException {
+    return succeeds("sync", "--file-system", plan.data(node).toString());
+  }
+
+  /** Mounts the thin volume of a stopped node again, which empties its page cache. */
+  void remount(int node) throws IOException {
+    unmount(node);
+    run("mount", "-o", "loop", image(node), plan.data(node).toString());
+    mounted.add(node);
+  }
+
+  BrokerProcess process(int node) {
+    return running.get(node);
   }
 
   void start() throws IOException, InterruptedException {
@@ -111,7 +155,15 @@ final class PoweredNodes implements AutoCloseable {
   }
 
   private String image(int node) {
-    return plan.data(node) + ".img";
+    return pools.contains(pool(node)) ? pool(node) + "/image" : plan.data(node) + ".img";
+  }
+
+  private Path pool(int node) {
+    return Path.of(plan.data(node) + ".pool");
+  }
+
+  private static void run(String... command) throws IOException {
+    assertThat(succeeds(command)).as(String.join(" ", command)).isTrue();
   }
 
   private boolean mount(int node) throws IOException {
@@ -141,6 +193,9 @@ final class PoweredNodes implements AutoCloseable {
     kill(List.copyOf(running.keySet()));
     for (int node : List.copyOf(mounted)) {
       unmount(node);
+    }
+    for (Path pool : pools) {
+      run("umount", "--lazy", pool.toString());
     }
   }
 }

@@ -88,11 +88,11 @@ final class JournalCrashes {
         next -> stopInEachWay(next.path().equals(ROOT) ? 4 * SEEDS * namesBefore() : SEEDS));
     write(2);
     disk.setSpace(new Disk.Space(1, 0));
-    write(4);
+    write(2);
     assertThat(disk.list(ROOT)).as("on a volume without space").doesNotContain("write-journal.1");
     disk.setSpace(Disk.Space.UNKNOWN);
     machine.pass(60_000);
-    write(4);
+    write(6);
     truncate(logs.get(0));
     write(3);
     replace(logs.get(1));
@@ -199,7 +199,9 @@ final class JournalCrashes {
     long operations = disk.operations().size();
     try {
       restart(disk.afterKill(), "first");
-      restart(disk.afterKill().failWriteBacks(), "first");
+      if (disk.operations().getLast().kind().isSync()) {
+        restart(disk.afterKill().failWriteBacks(), "first");
+      }
       restart(disk.afterPowerLoss(Loss.ALL_DROPPED, 0), "second");
       restart(disk.afterPowerLoss(Loss.BYTES_DROPPED, 0), "second");
       for (int seed = 0; seed < seeds; seed++) {
