@@ -118,6 +118,7 @@ public record Problem(
         "shorter default retentions are not confirmed"),
     RETENTION_DIFFERS(
         "a retention default differs between nodes", "retention defaults differ between nodes"),
+    DATA_IN_MEMORY("a node keeps its data in memory", "nodes keep their data in memory"),
     STRAY_FOLDERS("a node has stray records", "nodes have stray records"),
     SWEEP_FAILS("object store cleanup is failing", "nodes cannot clean up the object store"),
     UNCONFIRMED_RECORDS(

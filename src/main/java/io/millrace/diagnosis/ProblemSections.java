@@ -48,6 +48,7 @@ public final class ProblemSections {
               Kind.JOBS_EXPIRE,
               Kind.TABLE_RETENTION_UNCONFIRMED),
           new Section("operate/deleting-data.html#a-deleted-topic", List.of(TOPIC_DELETED)),
+          at("operate/durability.html#known-limits", Kind.DATA_IN_MEMORY),
           at("operate/erasing-records.html#when-the-bytes-are-gone", Kind.ERASURE_BLOCKED),
           at("operate/listeners.html#troubleshooting", Kind.ADVERTISED_ADDRESS),
           at("operate/monitoring.html#consumer-lag", Kind.GROUP_BEHIND, Kind.NO_MEMBERS),

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.diagnosis.VolatileVolume;
 import io.millrace.log.Disk;
 import io.millrace.log.PrivateDirectory;
 import io.millrace.log.WatchedDisk;
@@ -55,6 +56,7 @@ final class DataDirectoryStep implements StartStep {
   private @Nullable NodeFiles files;
   private @Nullable DataDirectory directory;
   private @Nullable StoredPartitions partitions;
+  private String fileSystem = "";
   private boolean allClosed;
 
   /**
@@ -109,9 +111,28 @@ final class DataDirectoryStep implements StartStep {
     directory.useJournal(journalBytes, new SecureRandom().nextLong(), TimeSource.SYSTEM);
     NativeCodecs.load(disk(), directory.path());
     LOG.info("data.dir={} previousStop={}", directory.path(), directory.previousStop());
+    checkFileSystem();
     if (directory.replay().restoredBytes() > 0) {
       LOG.info("restored records from the journal: bytes={}", directory.replay().restoredBytes());
     }
+  }
+
+  private void checkFileSystem() {
+    try {
+      fileSystem = Files.getFileStore(place.path()).type();
+    } catch (IOException e) {
+      LOG.info("the file system of the data directory is not known: {}", e.toString());
+    }
+    if (VolatileVolume.isVolatile(fileSystem)) {
+      LOG.warn(
+          "the data directory is on {}, where fsync has no effect: a reboot loses all data",
+          fileSystem);
+    }
+  }
+
+  /** The type of the directory's file system; empty if it is not known. */
+  String fileSystem() {
+    return fileSystem;
   }
 
   /** The directory; available once this step is started. */

@@ -42,6 +42,7 @@ import io.millrace.diagnosis.StrayRecords;
 import io.millrace.diagnosis.UncheckedIds;
 import io.millrace.diagnosis.UnleasedLeader;
 import io.millrace.diagnosis.UnreportedDisks;
+import io.millrace.diagnosis.VolatileVolume;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.http.HttpEndpoint;
@@ -525,6 +526,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             loops.certificates().problems(metadataLog.self(), image, loops::rejectedCertificateOf));
     sources.add(
         new DuplicateNodes(metadataLog.self(), () -> loops.duplicatesOf(metadataLog.self())));
+    sources.add(new VolatileVolume(metadataLog.self(), data.fileSystem()));
     sources.add(new RetentionProblems());
     sources.add(new ListenerProblems(metadataLog.self()));
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));

@@ -40,8 +40,8 @@ class ReplicationMutationSimulationTest {
         new Mutant(
             "the fsync is left out",
             "partition/Partition",
-            "    return isAwaited ? log.beginFlush(sink) : log.beginFlush();",
-            "    log.beginFlush(sink);\n    return log::endOffset;"),
+            "    return isAwaited ? log.beginAwaitedFlush() : log.beginFlush()::run;",
+            "    log.beginAwaitedFlush();\n    return log::endOffset;"),
         new Mutant(
             "a follower calls durable what it has written",
             "replication/FollowerReplica",

@@ -417,7 +417,10 @@ class OperatorMutationSimulationTest {
             "the journal of writes is not synced",
             LOSE_JOURNAL,
             32,
-            piece("log/journal/WriteJournal", "block.generation.sync();", "")),
+            piece(
+                "log/journal/Generation",
+                "file.write(block, at);\n    file.sync();",
+                "file.write(block, at);")),
         mistake(
             "the journal of writes is replayed past a truncation",
             LOSE_JOURNAL,

@@ -101,8 +101,8 @@ class ClusterMutationSimulationTest {
         known(
             "the fsync is left out",
             "partition/Partition",
-            "    return isAwaited ? log.beginFlush(sink) : log.beginFlush();",
-            "    log.beginFlush(sink);\n    return log::endOffset;",
+            "    return isAwaited ? log.beginAwaitedFlush() : log.beginFlush()::run;",
+            "    log.beginAwaitedFlush();\n    return log::endOffset;",
             1),
         known(
             "a pending change of the in-sync replicas is reverted after a while",
