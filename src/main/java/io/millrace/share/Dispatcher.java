@@ -63,6 +63,9 @@ final class Dispatcher {
   void add(PendingFetch fetch) {
     (fetch.budget().onlyWatches() ? watchers : fetches).add(fetch);
     arrivals.add(fetch);
+    if (fetch.budget().limits().hand() == Hand.EMPTY) {
+      partition.onIdleWorker();
+    }
     serve();
   }
 

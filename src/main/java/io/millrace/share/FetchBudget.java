@@ -60,7 +60,7 @@ public final class FetchBudget {
 
   /**
    * Chooses the records to lock. An attempt that comes alone holds up the records behind it until a
-   * worker comes with an empty hand, which a busy worker would otherwise never have.
+   * worker comes with an empty hand, unless it is {@linkplain Postponements postponed}.
    *
    * @param available in these batches
    */
@@ -106,16 +106,19 @@ public final class FetchBudget {
    *   <li>A job fails four times. Its fifth attempt runs beside other jobs.
    *   <li>If that worker is lost, any of its jobs may be the cause. This one gets a sixth attempt,
    *       alone.
-   *   <li>A job whose worker was lost in the fourth attempt has its fifth alone, and no sixth.
+   *   <li>A job whose worker was lost in the fourth attempt has its fifth alone, and no sixth. A
+   *       busy worker need not wait for that: it takes the fifth as in the first case.
    * </ol>
    *
    * <p>A limit of 1 promises no second run, so there each attempt comes alone.
    */
-  private static boolean needsIsolation(Run run, int limit, Suspects suspects) {
+  private boolean needsIsolation(Run run, int limit, Suspects suspects) {
     int attempt = run.deliveryCount() + 1;
     return limit == 1
         || attempt > limit
-        || (attempt == limit && suspects.contains(run.firstOffset()));
+        || (attempt == limit
+            && limits.hand() == Hand.EMPTY
+            && suspects.contains(run.firstOffset()));
   }
 
   void take(int count, long sizeBytes) {

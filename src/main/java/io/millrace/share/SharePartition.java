@@ -51,6 +51,7 @@ final class SharePartition {
   private final DisownedFetches disowned = new DisownedFetches();
   private final FailureReasons reasons = new FailureReasons();
   private final Suspects suspects = new Suspects();
+  private final Postponements postponed;
   private final TimeSource time;
   private final ShareMeters meters;
   private final Obstacles obstacles;
@@ -79,6 +80,7 @@ final class SharePartition {
       ShareMeters meters) {
     this.backlog =
         new Backlog(stored.endOffset(), pages.stream().filter(SharePage::isOfUnfinished).toList());
+    this.postponed = new Postponements(backlog, time);
     this.letters = new DeadLetters(pages, stored, time);
     this.lockPages = new LockPages(time, graceMs);
     this.locks = new Locks(lockPages::onChanged);
@@ -205,13 +207,25 @@ final class SharePartition {
   /** Locks available records of these batches for a fetch. The locks begin with {@link #onSent}. */
   List<AcquiredRecords> lock(FetchBudget budget, long from, long until, List<Batch> batches) {
     long last = Math.min(until, batches.get(batches.size() - 1).lastOffset());
-    List<Run> available = backlog.runs().find(RecordState.AVAILABLE, from, last, Long.MAX_VALUE);
+    List<Run> available =
+        letters.withAttempts(
+            backlog.runs().find(RecordState.AVAILABLE, from, last, Long.MAX_VALUE));
+    if (budget.limits().hand() == Hand.HOLDING && config.deliveryLimit() > 1) {
+      available = postponed.pass(available, config.deliveryLimit());
+    }
     List<AcquiredRecords> locked = new ArrayList<>(2);
-    for (Run run :
-        budget.choose(letters.withAttempts(available), batches, config, suspects, freeLocks())) {
+    for (Run run : budget.choose(available, batches, config, suspects, freeLocks())) {
       locked.add(lock(budget, run));
+      if (budget.hasMetLastAttempt()) {
+        postponed.onIsolated(run.firstOffset());
+      }
     }
     return locked;
+  }
+
+  /** Called when a worker that holds nothing asks for records. */
+  void onIdleWorker() {
+    postponed.recall();
   }
 
   private AcquiredRecords lock(FetchBudget budget, Run run) {
@@ -527,6 +541,7 @@ final class SharePartition {
     return backlog.sizeBytes()
         + reasons.sizeBytes()
         + suspects.sizeBytes()
+        + postponed.sizeBytes()
         + (long) LOCK_BYTES * locks.size();
   }
 

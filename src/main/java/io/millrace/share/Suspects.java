@@ -25,6 +25,11 @@ final class Suspects {
     return offsets.contains(offset);
   }
 
+  /** Removes the lowest offset; {@link Runs#NONE} if there is none. */
+  long pollFirst() {
+    return offsets.isEmpty() ? Runs.NONE : offsets.removeFirst();
+  }
+
   void remove(long first, long last) {
     if (!offsets.isEmpty() && first <= last) {
       offsets.subSet(first, true, last, true).clear();

@@ -289,11 +289,50 @@ class ShareLeaderTest {
     cluster.time.runMs(2 * LOCK_MS);
 
     // then
-    assertThat(take(1)).as("for a busy worker").isEmpty();
     hand = Hand.EMPTY;
     assertThat(take(1)).containsExactly(new AcquiredRecords(0, 0, lastCount));
     cluster.time.runMs(2 * LOCK_MS);
     assertThat(take(1)).isEmpty();
+  }
+
+  /** Lets busy workers be lost with the first job, whose limit is 2. */
+  private void loseWorkers(int count) {
+    cluster.configure(Map.of("share.delivery.count.limit", "2"));
+    hand = Hand.HOLDING;
+    produce(1, JobLog.Job.PLAIN);
+    for (int attempt = 1; attempt <= count; attempt++) {
+      assertThat(take(1)).containsExactly(new AcquiredRecords(0, 0, attempt));
+      cluster.time.runMs(2 * LOCK_MS);
+    }
+  }
+
+  @Test
+  void shouldGiveABusyWorkerTheJobsBehindOneThatMustRunAlone() {
+    // given
+    loseWorkers(2);
+    produce(2, JobLog.Job.PLAIN);
+
+    // when
+    List<AcquiredRecords> others = take(10);
+
+    // then
+    assertThat(offsetsOf(others)).containsExactly(1L, 2L);
+    hand = Hand.EMPTY;
+    assertThat(take(10)).as("for an idle worker").containsExactly(new AcquiredRecords(0, 0, 3));
+  }
+
+  @Test
+  void shouldNotLetBusyWorkersPassAJobForEver() {
+    // given
+    loseWorkers(2);
+    assertThat(send(List.of(), 10).get().fetched().isLastAttempt()).isFalse();
+
+    // when
+    cluster.time.runMs(Postponements.MAX_WAIT_MS);
+
+    // then
+    assertThat(send(List.of(), 10).get().fetched())
+        .isEqualTo(ShareResult.Fetched.LAST_ATTEMPT_IS_NEXT);
   }
 
   @Test

@@ -8,6 +8,8 @@ public enum Hand {
    * The worker holds nothing, and fetches nothing more while it has a last attempt that came alone.
    */
   EMPTY,
-  /** The worker holds records, and so gets no last attempt that must come alone. */
+  /**
+   * The worker holds records, or prefers other jobs now, and so gets no attempt that comes alone.
+   */
   HOLDING
 }

@@ -48,6 +48,9 @@ public final class QueueStream implements OpenStream {
   /** How often a busy worker asks whether another has taken the last attempt that is next. */
   private static final int LAST_ATTEMPT_POLL_MS = 250;
 
+  /** A worker that has survived so many isolated attempts in a row takes the next ones together. */
+  private static final int TRUSTED_FROM = 2;
+
   private final StreamSession session;
   private final SessionLoop loop;
   private final int id;
@@ -77,6 +80,9 @@ public final class QueueStream implements OpenStream {
    * alone.
    */
   private boolean hasAdoptedLastAttempt;
+
+  /** The isolated attempts that it was given since the last fetch of other records. */
+  private int isolatedInARow;
 
   private LoopTimers.@Nullable Timer lastAttemptPoll;
   private LoopTimers.@Nullable Timer expiry;
@@ -208,11 +214,14 @@ public final class QueueStream implements OpenStream {
         && session.isWritable()
         && session.throttle().mayLock()) {
       boolean wasAtRest = held.records() == 0 && unanswered == 0;
+      // One fetch as a busy worker, to which leaders give suspects and other jobs together.
+      boolean endsIsolation =
+          isolatedInARow >= TRUSTED_FROM && records > 1 && access.deliveryLimit() > 1;
       fetcher.fetch(
           (int) records,
           (int) bytes,
-          QueueFetcher.WAIT_MS,
-          held.records() == 0 ? Hand.EMPTY : Hand.HOLDING,
+          endsIsolation ? 0 : QueueFetcher.WAIT_MS,
+          held.records() == 0 && !endsIsolation ? Hand.EMPTY : Hand.HOLDING,
           outcome -> onFetched(outcome, wasAtRest));
     }
   }
@@ -233,6 +242,8 @@ public final class QueueStream implements OpenStream {
 
   private void onFetched(QueueFetcher.Outcome outcome, boolean wasAtRest) {
     awaitsEmptyHand |= outcome.isLastAttempt();
+    isolatedInARow =
+        outcome.isLastAttempt() && !outcome.deliveries().isEmpty() ? isolatedInARow + 1 : 0;
     if (outcome.isLastAttempt() && outcome.deliveries().isEmpty()) {
       lastAttemptPoll = loop.after(LAST_ATTEMPT_POLL_MS, this::pollLastAttempt);
     }
@@ -289,6 +300,7 @@ public final class QueueStream implements OpenStream {
   private void toSilent() {
     if (!isSilent) {
       isSilent = true;
+      isolatedInARow = 0;
       fetcher.finish();
       session.send(new Ping(0L));
     }

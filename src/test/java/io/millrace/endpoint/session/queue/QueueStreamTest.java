@@ -102,6 +102,26 @@ class QueueStreamTest {
     assertThat(shares.fetch.limits().hand()).isEqualTo(Hand.EMPTY);
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, HOLDING", "1, EMPTY"})
+  void shouldEndTheIsolationOnceTwoLastAttemptsHaveSucceeded(int credit, Hand next) {
+    // given
+    subscribe(credit);
+
+    // when
+    for (int offset = 0; offset < 2; offset++) {
+      assertThat(shares.fetch.limits().hand()).isEqualTo(Hand.EMPTY);
+      deliver(offset, 5);
+      acknowledge(offset, 5, "accept");
+    }
+
+    // then
+    assertThat(shares.fetch.limits().hand()).isEqualTo(next);
+    shares.answer(Fetched.NOTHING);
+    fixture.pass(LOCK_MS);
+    assertThat(shares.fetch.limits().hand()).isEqualTo(Hand.EMPTY);
+  }
+
   @Test
   void shouldAskOnlyForALastAttemptUntilItIsTaken() {
     // given
