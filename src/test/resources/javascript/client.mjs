@@ -71,6 +71,16 @@ for await (const job of millrace.work({ ...jobs, creditRecords: 10 })) {
   break;
 }
 assert.deepEqual(worked, ['null 1', 'a 1', 'a 2', 'b 1', 'c 1', 'c 2']);
+// Workers that ask for the end skip the records that exist, as a loop and with a handler.
+const fromEnd = { topics: ['odd'], fromEarliest: false };
+const late = [millrace.work({ ...fromEnd, group: 'late-loop' }), millrace.work({ ...fromEnd, group: 'late-handler' }, () => {})];
+for (const group of ['late-loop', 'late-handler']) {
+  let queue;
+  while (!queue?.partitions?.length) queue = await (await fetch(`${url}/v1/queues/${group}`, { headers })).json();
+  assert.equal(queue.settings['share.auto.offset.reset'], undefined);
+  assert.equal(queue.partitions[0].startOffset, queue.partitions[0].logEndOffset);
+}
+await Promise.all(late.map((worker) => worker.stop()));
 await assert.rejects(millrace.work({ ...jobs, group: 'shifts' })[Symbol.asyncIterator]().next(), { message: /not a share group/ });
 
 // What ends a loop that waits.

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,9 @@ final class ShareGroup implements Group, OffsetRules {
   /** The image in which the assigned topics were last found unchanged. */
   private @Nullable ClusterImage checkedIn;
 
+  /** The end of the latest wait of a worker that is no member. A new coordinator learns it anew. */
+  private OptionalLong takenUntilNanos = OptionalLong.empty();
+
   ShareGroup(String groupId, GroupContext context) {
     this.groupId = groupId;
     this.context = context;
@@ -60,6 +64,21 @@ final class ShareGroup implements Group, OffsetRules {
 
   @Nullable ShareMember find(String memberId) {
     return members.get(memberId);
+  }
+
+  void onTake(long nowNanos, int waitMs) {
+    long endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(waitMs);
+    if (endNanos - takenUntilNanos.orElse(endNanos) >= 0) {
+      takenUntilNanos = OptionalLong.of(endNanos);
+    }
+  }
+
+  /** The time for which workers that are no members still count as present; 0 or less if none. */
+  long inUseMs(long nowNanos) {
+    return takenUntilNanos.isEmpty()
+        ? 0
+        : TimeUnit.NANOSECONDS.toMillis(takenUntilNanos.getAsLong() - nowNanos)
+            + context.setting(groupId, OwnShareSettings.SESSION_TIMEOUT_MS);
   }
 
   /** Why this heartbeat is refused; none if it is not. */

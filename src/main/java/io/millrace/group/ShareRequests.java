@@ -46,10 +46,15 @@ final class ShareRequests {
     String groupId = request.groupId();
     switch (request) {
       case ShareHeartbeat heartbeat -> batch.reply(requestId, heartbeat(batch, heartbeat));
-      case GroupRequest.OpenShareGroup _ -> {
+      case GroupRequest.OpenShareGroup _, GroupRequest.NoteTake _ -> {
         GroupError error = open(batch, groupId);
         if (!error.isError()) {
           ages.onMember(batch, groupId);
+          if (request instanceof GroupRequest.NoteTake take) {
+            ShareGroup group = findOrNew(groupId);
+            groups.put(group);
+            group.onTake(batch.nowNanos(), take.waitMs());
+          }
         }
         batch.reply(requestId, new GroupReply.Done(error));
       }
@@ -73,13 +78,13 @@ final class ShareRequests {
       case GroupRequest.DeleteShareOffsets delete ->
           change(
               batch,
-              existing(groupId),
+              checkDeletable(batch, groupId),
               new AskShareState(
                   requestId, new ShareStateRequest.Delete(groupId, delete.topics()), false));
       case GroupRequest.DeleteGroup _ when groups.find(groupId) instanceof ShareGroup ->
           change(
               batch,
-              GroupError.NONE,
+              checkDeletable(batch, groupId),
               new AskShareState(requestId, new ShareStateRequest.Delete(groupId, Set.of()), true));
       default -> {
         return false;
@@ -90,8 +95,7 @@ final class ShareRequests {
 
   private ConsumerHeartbeatDone heartbeat(GroupBatch batch, ShareHeartbeat request) {
     String groupId = request.groupId();
-    ShareGroup group =
-        groups.find(groupId) instanceof ShareGroup share ? share : new ShareGroup(groupId, context);
+    ShareGroup group = findOrNew(groupId);
     GroupError error =
         Stream.<Supplier<GroupError>>of(
                 () -> validate(request),
@@ -108,6 +112,12 @@ final class ShareRequests {
     ages.onMember(batch, groupId);
     groups.put(group);
     return group.heartbeat(batch, request);
+  }
+
+  private ShareGroup findOrNew(String groupId) {
+    return groups.find(groupId) instanceof ShareGroup share
+        ? share
+        : new ShareGroup(groupId, context);
   }
 
   /** Gives the queues from before an upgrade an age, also while they have no workers. */
@@ -196,6 +206,19 @@ final class ShareRequests {
                     group == null && !offsets.hasAny(groupId)
                         ? "not found"
                         : "is not a share group"));
+  }
+
+  /** A worker that still polls would start the queue again, and run its finished jobs. */
+  private GroupError checkDeletable(GroupBatch batch, String groupId) {
+    long leftMs =
+        groups.find(groupId) instanceof ShareGroup group ? group.inUseMs(batch.nowNanos()) : 0;
+    return leftMs > 0
+        ? new GroupError(
+            ErrorCode.NON_EMPTY_GROUP,
+            ("queue %s is in use by an HTTP worker; stop that and retry in %s s, or cancel its"
+                    + " jobs with 'millrace queue purge'")
+                .formatted(groupId, Math.ceilDiv(leftMs, 1_000)))
+        : existing(groupId);
   }
 
   private GroupError checkEmpty(String groupId) {

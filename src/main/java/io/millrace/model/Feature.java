@@ -21,7 +21,9 @@ public enum Feature {
   /** Backups can be requested, and have the finished jobs of queues. */
   REQUESTED_BACKUPS(9),
   /** Topics list the settings that the server has stored for them by itself. */
-  AUTOMATIC_SETTINGS(16);
+  AUTOMATIC_SETTINGS(16),
+  /** The coordinator of a queue hears of the workers that are no members. */
+  NOTED_TAKES(16);
 
   /**
    * The lowest metadata version at which this release serves. A feature of this version or an

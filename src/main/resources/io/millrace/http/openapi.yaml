@@ -1090,8 +1090,7 @@ paths:
                   description: How long to wait if no records are available.
                 fromEarliest:
                   type: boolean
-                  default: false
-                  description: Starts a new queue at the earliest record, overriding share.auto.offset.reset.
+                  description: True starts a new queue at the earliest record, overriding share.auto.offset.reset. False starts it at the end, unless that is set.
             example: {topics: [orders], waitMs: 20000, fromEarliest: true}
       responses:
         '200':

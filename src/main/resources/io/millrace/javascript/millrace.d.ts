@@ -370,7 +370,7 @@ export interface QueueSubscription {
   /** The share group, which is the name of the queue. */
   group: string;
   topics: string[];
-  /** Whether a new queue begins with the first record, whatever its share.auto.offset.reset says. */
+  /** True starts a new queue at the first record, whatever its share.auto.offset.reset says. False starts it at the end, unless that is set. */
   fromEarliest?: boolean;
   /** As in a Subscription. */
   decode?: 'schema' | 'json' | 'none';

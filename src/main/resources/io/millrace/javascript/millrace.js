@@ -47,8 +47,8 @@ export class Millrace extends EventTarget {
   #writes;
   #presence = new PresenceRows((message) => this.#requests.add(message));
 
-  /** Each worker with a handler has a client of its own, since its locks outlast a lost connection and those of a loop do not. */
-  #ofHandlers = new Set();
+  /** Each worker with a handler has a client of its own, since its locks outlast a lost connection and those of a loop do not. So has one that starts at the end, which is a feature of its connection. */
+  #ofWorkers = new Set();
 
   constructor(urls, options = {}) {
     super();
@@ -70,7 +70,7 @@ export class Millrace extends EventTarget {
         this.#writes.cancel(reason);
       },
       onEnd: (reason) => {
-        for (const client of this.#ofHandlers) client.#connection.end(reason);
+        for (const client of this.#ofWorkers) client.#connection.end(reason);
         this.#presence.endAll(reason);
       },
     });
@@ -102,18 +102,30 @@ export class Millrace extends EventTarget {
   work(options, handler, surplus) {
     refuseSurplus(handler);
     refuseSurplus(surplus);
-    if (typeof handler !== 'function') return new QueueWorker(this.#addReader(QueueStream, queueOptions(options)), Number(options.creditRecords ?? 1));
+    if (typeof handler !== 'function') {
+      const subscription = queueOptions(options);
+      const client = subscription.fromEarliest === false ? this.#addClient(subscription, []) : this;
+      return new QueueWorker(client.#addReader(QueueStream, subscription), Number(options.creditRecords ?? 1), () => this.#removeClient(client));
+    }
     const { subscription, settings } = jobOptions(options);
+    const client = this.#addClient(subscription, ['keepLocks']);
+    return new JobWorker(client.#addReader(QueueStream, subscription), settings, handler, () => {
+      this.#removeClient(client);
+      return this.#connection.closed !== null;
+    });
+  }
+
+  #addClient({ fromEarliest }, features) {
     this.connect();
     if (this.#connection.closed) throw this.#connection.closed;
     const client = new Millrace(this.#urls, this.#options);
-    client.#connection.features.push('keepLocks');
-    this.#ofHandlers.add(client);
-    return new JobWorker(client.#addReader(QueueStream, subscription), settings, handler, () => {
-      this.#ofHandlers.delete(client);
-      client.close();
-      return this.#connection.closed !== null;
-    });
+    client.#connection.features.push(...features, ...(fromEarliest === false ? ['queuesFromLatest'] : []));
+    this.#ofWorkers.add(client);
+    return client;
+  }
+
+  #removeClient(client) {
+    if (this.#ofWorkers.delete(client)) client.close();
   }
 
   #addReader(Kind, subscription) {

@@ -17,8 +17,9 @@ export class QueueWorker {
   /**
    * @param {import('./queue.js').QueueStream} queue
    * @param {number} credit
+   * @param {() => void} onEnd Called once it has left the queue, and its acknowledgements are answered.
    */
-  constructor(queue, credit) {
+  constructor(queue, credit, onEnd) {
     this.#queue = queue;
     this.#credit = credit;
     this.#ended = new Promise((resolve) => {
@@ -26,6 +27,7 @@ export class QueueWorker {
         if (this.#isStopping && !this.#isInLoop && queue.isIdle) queue.close();
         if (queue.isEnded) clearTimeout(this.#stuckTimer);
         if (queue.hasLeft) resolve(undefined);
+        if (queue.hasLeft && queue.isIdle) onEnd();
         this.#wake();
       };
     });

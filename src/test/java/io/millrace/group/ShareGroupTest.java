@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.MetadataState;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.TopicId;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
@@ -12,6 +13,7 @@ import io.millrace.model.group.GroupType;
 import io.millrace.model.share.ShareStateReply;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +94,30 @@ class ShareGroupTest {
 
     // then
     assertThat(driver.describe(GROUP).state()).isEqualTo(GroupState.EMPTY);
+    driver.send(new GroupRequest.DeleteGroup(GROUP));
+    driver.answerShareQuestion(DONE);
+    assertThat(driver.keyCount()).isZero();
+  }
+
+  @Test
+  void shouldRefuseADeletionUntilASessionTimeoutAfterTheLastTake() {
+    // given
+    driver.ask(new GroupRequest.NoteTake(GROUP, 30_000));
+    driver.ask(new GroupRequest.NoteTake(GROUP, 0));
+
+    // when
+    driver.advance(74_000);
+
+    // then
+    assertThat(driver.ask(new GroupRequest.DeleteGroup(GROUP)).error().code())
+        .isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+    assertThat(
+            driver
+                .ask(new GroupRequest.DeleteShareOffsets(GROUP, Set.of(new TopicId(1, 2))))
+                .error()
+                .code())
+        .isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+    driver.advance(1_000);
     driver.send(new GroupRequest.DeleteGroup(GROUP));
     driver.answerShareQuestion(DONE);
     assertThat(driver.keyCount()).isZero();

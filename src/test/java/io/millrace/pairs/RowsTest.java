@@ -54,7 +54,7 @@ class RowsTest {
           "it only adds a header before a batch is built",
           List.of(TopicSettings.TICKET_SUBJECT_HEADER),
           "it only refuses or undoes an operator's orders",
-          List.of(TopicSettings.DELETION_PROTECTION),
+          List.of(TopicSettings.DELETION_PROTECTION, Feature.NOTED_TAKES),
           "it replaces the timestamps by which the cases steer retention",
           List.of(TopicSettings.MESSAGE_TIMESTAMP_TYPE),
           "it has no effect on the records of users' topics",

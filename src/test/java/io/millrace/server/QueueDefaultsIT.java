@@ -183,9 +183,43 @@ class QueueDefaultsIT {
     worker("chosen", Map.of("auto.offset.reset", "latest")).close();
 
     // then
-    assertThat(take("chosen")).containsExactly("history");
+    try (BlockingQueueWorker worker = worker("chosen", Map.of())) {
+      assertThat(worker.poll(Await.LIMIT)).map(QueueRecord::valueText).containsExactly("history");
+    }
     assertThat(broker.send("DELETE", "/v1/groups/chosen", "").statusCode()).isLessThan(300);
     assertThat(settings("chosen")).containsOnlyKeys("share.order", "share.auto.offset.reset");
+  }
+
+  @Test
+  void shouldStartAtTheEndForAnExplicitFalse() throws Exception {
+    // given
+    create("end");
+    write("end", "history", 0);
+
+    // when
+    JsonObject first =
+        broker.post("/v1/queues/end/take", "{\"topics\":[\"end\"],\"fromEarliest\":false}");
+    write("end", "new", 0);
+
+    // then
+    assertThat(first.getJsonArray("records")).isEmpty();
+    assertThat(take("end")).containsExactly("new");
+    assertThat(settings("end")).doesNotContainKey("share.auto.offset.reset");
+  }
+
+  @Test
+  void shouldNotDeleteAQueueThatAnHttpWorkerPolls() throws Exception {
+    // given
+    create("polled");
+    write("polled", "job", 0);
+    take("polled");
+
+    // when
+    String refusal = broker.send("DELETE", "/v1/groups/polled", "").body();
+
+    // then
+    assertThat(refusal).contains("NON_EMPTY_GROUP", "in use by an HTTP worker");
+    assertThat(settings("polled")).containsAllEntriesOf(OwnShareSettings.OF_NEW_QUEUES);
   }
 
   @Test

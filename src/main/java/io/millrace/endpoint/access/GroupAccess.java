@@ -34,6 +34,7 @@ public final class GroupAccess {
           Map.entry(GroupRequest.StreamsHeartbeat.class, Operation.READ),
           Map.entry(GroupRequest.ShareHeartbeat.class, Operation.READ),
           Map.entry(GroupRequest.OpenShareGroup.class, Operation.READ),
+          Map.entry(GroupRequest.NoteTake.class, Operation.READ),
           Map.entry(GroupRequest.ResetShareOffsets.class, Operation.READ),
           Map.entry(GroupRequest.DescribeShareOffsets.class, Operation.DESCRIBE),
           Map.entry(GroupRequest.DeleteShareOffsets.class, Operation.DELETE),

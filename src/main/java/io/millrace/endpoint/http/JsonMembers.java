@@ -10,6 +10,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +126,12 @@ final class JsonMembers {
 
   boolean bool(String name, boolean otherwise) {
     return typed(name, Boolean.class, otherwise, "true or false");
+  }
+
+  /** Empty if it is absent or null. */
+  Optional<Boolean> bool(String name) {
+    boolean isGiven = left.get(name) != null;
+    return Optional.of(bool(name, false)).filter(value -> isGiven);
   }
 
   private <T> T typed(String name, Class<T> type, T otherwise, String expected) {

@@ -34,6 +34,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -74,13 +75,15 @@ final class WorkerRoutes implements HttpRoutes {
   private void take(RoutingContext context, ClientAccess access) {
     access.require(Operation.READ, ResourceType.GROUP, context.pathParam("group"));
     JsonMembers body = JsonMembers.of(context);
+    Optional<Boolean> fromEarliest = body.bool("fromEarliest");
     QueueTake.Options options =
         new QueueTake.Options(
             context.pathParam("group"),
             body.list("topics"),
             number(body, "maxRecords", 1, sessions.limits().maxLockedRecords()),
             number(body, "waitMs", 0, ReadQuery.MAX_WAIT_MS),
-            body.bool("fromEarliest", false),
+            fromEarliest.orElse(false),
+            !fromEarliest.orElse(true),
             ContentDecoder.isAsked("decode", context.request().getParam("decode")));
     body.refuseOthers();
     memory.requireRoom();
@@ -96,7 +99,7 @@ final class WorkerRoutes implements HttpRoutes {
                       options.group(),
                       options.topics(),
                       options.fromEarliest(),
-                      false))
+                      options.startsAtEnd()))
           .onFailure(context::fail);
     }
   }

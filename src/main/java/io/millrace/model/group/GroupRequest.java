@@ -303,6 +303,12 @@ public sealed interface GroupRequest<R extends GroupReply> {
    */
   record OpenShareGroup(String groupId) implements GroupRequest<GroupReply.Done> {}
 
+  /**
+   * As {@link OpenShareGroup}, for a worker that is no member, and waits so long for records. The
+   * group cannot be deleted until a session timeout after that.
+   */
+  record NoteTake(String groupId, int waitMs) implements GroupRequest<GroupReply.Done> {}
+
   /** Returns the stored progress of a share group in all partitions that it has read. */
   record DescribeShareOffsets(String groupId) implements GroupRequest<GroupReply.ShareOffsets> {}
 

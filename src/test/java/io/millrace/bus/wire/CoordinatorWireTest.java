@@ -164,6 +164,7 @@ class CoordinatorWireTest {
             Map.of(new PartitionId(new TopicId(1, 2), 0), 5L)),
         new GroupRequest.NoteDeliveries("g", List.of(new PartitionId(new TopicId(1, 2), 3))),
         new GroupRequest.OpenShareGroup("g"),
+        new GroupRequest.NoteTake("g", 5),
         new GroupRequest.DescribeShareOffsets("g"),
         new GroupRequest.ResetShareOffsets("g", Map.of(SHARE_OFFSET.partition(), 1L << 40)),
         new GroupRequest.DeleteShareOffsets("g", Set.of(SHARE_OFFSET.partition().topicId())));

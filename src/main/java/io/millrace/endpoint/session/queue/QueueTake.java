@@ -7,10 +7,12 @@ import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
+import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.model.share.AcknowledgeType;
@@ -48,6 +50,7 @@ public final class QueueTake {
    *
    * @param maxRecords 1 or more
    * @param waitMs how long to wait if there are none
+   * @param startsAtEnd whether a new queue skips the records that exist
    * @param decodesSchemas whether content that names its schema is shown as JSON
    */
   public record Options(
@@ -56,6 +59,7 @@ public final class QueueTake {
       int maxRecords,
       int waitMs,
       boolean fromEarliest,
+      boolean startsAtEnd,
       boolean decodesSchemas) {}
 
   /**
@@ -131,9 +135,13 @@ public final class QueueTake {
   /** Takes records; completes with the answer, which is in the heap. */
   public Future<ByteBuf> start() {
     GroupRequests requests = new GroupRequests(loop.admin(), access.client());
+    GroupRequest<GroupReply.Done> opening =
+        loop.image().supports(Feature.NOTED_TAKES)
+            ? new GroupRequest.NoteTake(options.group(), options.waitMs())
+            : new GroupRequest.OpenShareGroup(options.group());
     access
-        .storeDefaults(false)
-        .compose(stored -> requests.ask(new GroupRequest.OpenShareGroup(options.group())))
+        .storeDefaults(options.startsAtEnd())
+        .compose(stored -> requests.ask(opening))
         // Otherwise a later request without the option would decide for some partitions.
         .compose(opened -> options.fromEarliest() ? fetcher.begin() : Future.succeededFuture())
         .onSuccess(begun -> guarded(this::fetch))
