@@ -104,7 +104,13 @@ public final class CommittedSlice implements RecordSlice {
     boolean test(BatchHeaderIterator batch) throws IOException;
   }
 
-  private static RecordSlice withoutHidden(RecordSlice slice, List<AbortedTransaction> aborted)
+  /**
+   * The batches other than markers and those of some transactions. References are shared with the
+   * slice.
+   *
+   * @param aborted sorted by their first offset
+   */
+  public static RecordSlice withoutHidden(RecordSlice slice, List<AbortedTransaction> aborted)
       throws IOException {
     AbortedBatchFilter filter = new AbortedBatchFilter(aborted);
     return only(

@@ -21,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lists of a table's rows on real brokers: over HTTP, in both clients, and under tickets. */
 final class TableRowsIT {
@@ -78,6 +81,59 @@ final class TableRowsIT {
       }
       after = "&after=" + page.getString("next");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "plain, rows?prefix=%s, rows",
+    "plain, history/%s?limit=1, records",
+    "transaction, rows?prefix=%s, rows",
+    "transaction, history/%s?direction=forward, records"
+  })
+  void shouldWaitOnlyForItsOwnWritesBehindAnOpenTransaction(
+      String write, String route, String member) throws Exception {
+    // given
+    String topic = "behind-" + write + "-" + member;
+    String path = "/v1/topics/" + topic;
+    String read = path + "/" + route;
+    admin.post(path, JsonObject.of("partitions", 1, "settings", Map.of("key.index.enable", true)));
+    admin.post(path + "/records", JsonObject.of("key", "ann", "value", "old"));
+    admin.post(path + "/records", JsonObject.of("key", "bob", "value", "old"));
+    try (var importer = transactional(topic + "-import");
+        var other = transactional(topic + "-other")) {
+      importer.send(new ProducerRecord<>(topic, "bob", "open")).get();
+      if (write.equals("plain")) {
+        admin.post(path + "/records", JsonObject.of("key", "ann", "value", "new"));
+      } else {
+        other.send(new ProducerRecord<>(topic, "ann", "new"));
+        other.commitTransaction();
+        other.beginTransaction(); // Its next record follows the marker.
+        other.send(new ProducerRecord<>(topic, "bob", "open")).get();
+      }
+
+      // when // then
+      assertThat(Http.objects(admin.get(read.formatted("bob")), member))
+          .extracting(row -> row.getString("value"))
+          .containsExactly("old");
+      assertThat(Http.send(admin.request(read.formatted("ann") + "&timeoutMs=400")).body())
+          .contains("KEY_INDEX_BEHIND", "a transaction that is still open");
+      var waiting = new FutureTask<>(() -> admin.get(read.formatted("ann")));
+      Thread.startVirtualThread(waiting);
+      importer.abortTransaction();
+      assertThat(Http.objects(waiting.get(), member))
+          .extracting(row -> row.getString("value"))
+          .endsWith("new");
+    }
+  }
+
+  /** A producer that has begun a transaction. */
+  private static KafkaProducer<String, String> transactional(String id) throws IOException {
+    Properties settings = broker.kafkaSettings();
+    settings.put("transactional.id", id);
+    var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    producer.initTransactions();
+    producer.beginTransaction();
+    return producer;
   }
 
   @Test

@@ -141,8 +141,12 @@ public final class HistoryRead extends TopicSearch {
             .readingAs(schemaVersion);
     isSelection = query.selects();
     MatchSearch search = new MatchSearch(loop, access, query, options.isolation(), deadlineNanos);
-    return search
-        .ends(topic)
+    boolean reachesEnd = !options.isBackward() || cursor.isEmpty();
+    Future<List<OffsetResult>> visibleEnds =
+        reachesEnd && options.isolation() == Isolation.COMMITTED
+            ? new HiddenWrites(loop, access, topic, query, deadlineNanos, this::visibleEnd).await()
+            : search.ends(topic);
+    return visibleEnds
         .compose(
             found -> {
               ends = found;
@@ -187,7 +191,7 @@ public final class HistoryRead extends TopicSearch {
   private SearchedPartition open(PartitionId id, OffsetResult end, long commonEndOffset) {
     boolean isBackward = options.isBackward();
     ResumeToken.Position saved = cursor.get(id);
-    long endOffset = awaitsTransaction(id.partition()) ? end.logStartOffset() : end.offset();
+    long endOffset = visibleEnd(ends, id.partition());
     // A partition that the cursor lacks was added later, so all its records come after the cursor.
     long position =
         cursor.isEmpty() && isBackward
@@ -217,10 +221,15 @@ public final class HistoryRead extends TopicSearch {
     return partition;
   }
 
-  /** True if an open transaction hides records of an ancestor that precede all of this child. */
-  private boolean awaitsTransaction(int child) {
-    return ancestors.get(child).stream()
-        .anyMatch(boundary -> boundary.isHiddenAt(ends.get(boundary.partition())));
+  /**
+   * The offset at which the read of a partition ends. That is its start if an open transaction
+   * hides records of an ancestor, which precede all of its own.
+   */
+  private long visibleEnd(List<OffsetResult> all, int partition) {
+    boolean awaitsAncestor =
+        topic.splits().ancestorsOf(partition).stream()
+            .anyMatch(boundary -> boundary.isHiddenAt(all.get(boundary.partition())));
+    return awaitsAncestor ? all.get(partition).logStartOffset() : all.get(partition).offset();
   }
 
   private void proceed(MatchSearch search) {

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.search;
 import io.millrace.bus.client.Retry;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
+import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.KeyHints;
@@ -10,6 +11,7 @@ import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.cursor.LeaderChange;
 import io.millrace.filter.Query;
+import io.millrace.model.AbortedTransaction;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
@@ -20,12 +22,14 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.TopicSplits;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.CommittedSlice;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +57,7 @@ public final class MatchSearch {
   private final Isolation isolation;
   private final long deadlineNanos;
   private final KeyHints hints;
+  private final Map<PartitionId, List<AbortedTransaction>> skipped = new HashMap<>();
   private long readNanos;
 
   public MatchSearch(
@@ -138,6 +143,31 @@ public final class MatchSearch {
                     }));
   }
 
+  /** Lets later reads leave out the transactions that are open in these partitions now. */
+  Future<Void> skipOpenTransactions(List<PartitionId> partitions) {
+    return retrying(
+        partitions.getFirst(),
+        () ->
+            loop.partitions()
+                .describeLogs(partitions, loop.inMs(ATTEMPT_MS))
+                .map(
+                    reply -> {
+                      for (int i = 0; i < partitions.size(); i++) {
+                        skipped.put(partitions.get(i), openTransactions(reply.results().get(i)));
+                      }
+                      return null;
+                    }));
+  }
+
+  private static List<AbortedTransaction> openTransactions(LogsReply.Result result) {
+    requireNone(result.error(), result.reason());
+    return result.log().producers().stream()
+        .filter(producer -> producer.transactionStart() >= 0)
+        .map(open -> new AbortedTransaction(open.producerId(), open.transactionStart()))
+        .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
+        .toList();
+  }
+
   /** The splits through which it follows keys; none if its query does not test the key. */
   TopicSplits splitsOf(PartitionId partition) {
     TopicImage topic = query.testsKeys() ? access.topic(Operation.READ, partition.topicId()) : null;
@@ -160,7 +190,7 @@ public final class MatchSearch {
                 .run(() -> fetch(some.stream().filter(SearchedPartition::needsRead).toList())));
   }
 
-  private <T> Future<T> retrying(PartitionId partition, Supplier<Future<T>> call) {
+  <T> Future<T> retrying(PartitionId partition, Supplier<Future<T>> call) {
     return new Retry(RETRY_MS, loop::nowNanos, loop.services().later())
         .until(
             deadlineNanos,
@@ -243,10 +273,18 @@ public final class MatchSearch {
     try {
       return block == null
           ? Future.succeededFuture()
-          : scan(block, loop.visible(isolation, result, slice), result.indexed().isPresent());
+          : scan(block, visible(partition.id, result, slice), result.indexed().isPresent());
     } catch (IOException e) {
       throw new StreamException(ErrorCode.STORAGE_ERROR, "the records could not be read", e);
     }
+  }
+
+  private RecordSlice visible(PartitionId partition, ReadResult result, RecordSlice slice)
+      throws IOException {
+    List<AbortedTransaction> open = skipped.get(partition);
+    return open == null
+        ? loop.visible(isolation, result, slice)
+        : CommittedSlice.withoutHidden(slice, open);
   }
 
   private Future<Void> scan(SearchedPartition.Block block, RecordSlice records, boolean isIndexed) {

@@ -61,6 +61,10 @@ public final class RowRead extends TopicSearch {
   private final long deadlineNanos;
   private final boolean hidesRows;
   private final Query query;
+
+  /** The listed keys whatever their values are, since a write may take a row out of a condition. */
+  private final Query listed;
+
   private final RowCursors cursors;
   private final RowPosition start;
   private final KeyMerge keys;
@@ -112,6 +116,13 @@ public final class RowRead extends TopicSearch {
     this.query =
         (hidesRows ? selected.withStoredPrefix(ByteBuffer.wrap(prefix.array())) : selected)
             .within(ticket);
+    this.listed =
+        Query.of(null, null)
+            .withStoredPrefix(ByteBuffer.wrap((hidesRows ? OpaqueBytes.EMPTY : prefix).array()))
+            .within(
+                ticket == null
+                    ? null
+                    : new Scope(ticket.topics(), ticket.operations(), ticket.keyPrefixes(), ""));
     this.isSelection = query.selects();
     this.cursors = new RowCursors(topic.id(), hidesRows ? access.ticketKeys() : List.of());
     this.start = options.cursor() == null ? RowPosition.START : cursors.parse(options.cursor());
@@ -144,11 +155,15 @@ public final class RowRead extends TopicSearch {
 
   /** Reads the page; called once. */
   public Future<Page> read() {
-    return readPage(
-        () -> {
-          proceed(loop.inMs(MAX_READ_MS));
-          return page.future();
-        });
+    return new HiddenWrites(
+            loop, access, topic, listed, deadlineNanos, (ends, i) -> ends.get(i).offset())
+        .await()
+        .compose(ends -> readPage(this::begin));
+  }
+
+  private Future<Page> begin() {
+    proceed(loop.inMs(MAX_READ_MS));
+    return page.future();
   }
 
   private boolean isFull() {
