@@ -1,6 +1,5 @@
 package io.millrace.cli.apply;
 
-import io.millrace.cli.common.DefaultRetention;
 import io.millrace.client.Admin;
 import io.millrace.client.SettingsAdmin;
 import io.millrace.model.ErrorCode;

@@ -1,7 +1,7 @@
 package io.millrace.cli.config;
 
+import io.millrace.cli.apply.DefaultRetention;
 import io.millrace.cli.common.AdminSession;
-import io.millrace.cli.common.DefaultRetention;
 import io.millrace.client.Admin;
 import io.millrace.client.SettingsAdmin;
 import io.millrace.client.TopicDetails;

@@ -1,4 +1,4 @@
-package io.millrace.cli.common;
+package io.millrace.cli.apply;
 
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingsReport;
