@@ -17,6 +17,7 @@ import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.PublicReason;
@@ -195,6 +196,10 @@ public final class KafkaLoop {
 
   boolean isShortOfConnections(String peer) {
     return services.listener().limits().isRunningShort(peer);
+  }
+
+  public Metrics metrics() {
+    return services.listener().metrics();
   }
 
   RequestMeters meters() {

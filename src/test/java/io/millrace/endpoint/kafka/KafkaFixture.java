@@ -30,9 +30,12 @@ final class KafkaFixture extends EndpointFixture {
   private final KafkaEndpoint endpoint;
 
   KafkaFixture(String... settings) {
+    this(Metrics.NONE, settings);
+  }
+
+  KafkaFixture(Metrics metrics, String... settings) {
     super(
-        Metrics.NONE,
-        SettingPairs.over(Map.of("kafka.port", "0", "kafka.host", "127.0.0.1"), settings));
+        metrics, SettingPairs.over(Map.of("kafka.port", "0", "kafka.host", "127.0.0.1"), settings));
     fetchSessions = new FetchSessionSlots(this.settings);
     services =
         new KafkaServices(

@@ -2,6 +2,7 @@ package io.millrace.endpoint.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metrics.MicrometerMetrics;
 import io.millrace.model.TopicName;
 import io.millrace.testing.Await;
 import java.io.IOException;
@@ -29,7 +30,8 @@ final class ProducerBacklogIT {
   /** Batches of this size keep the pauses independent of the time between the requests. */
   private static final int BATCH_RECORDS = 12;
 
-  @AutoClose private final KafkaFixture node = new KafkaFixture();
+  @AutoClose private final MicrometerMetrics metrics = new MicrometerMetrics(1, Integer.MAX_VALUE);
+  @AutoClose private final KafkaFixture node = new KafkaFixture(metrics);
 
   @BeforeEach
   void createTopic() {
@@ -42,6 +44,7 @@ final class ProducerBacklogIT {
       assertThat(throttleTimes(client, 9, 4, 300)).containsExactly(0, 0, 50, 50);
       assertThat(throttleTimes(client, 9, 1, 300)).containsExactly(0);
     }
+    assertThat(metrics.scrape()).contains("millrace_producer_pauses_total 2.0");
   }
 
   @Test
@@ -57,6 +60,7 @@ final class ProducerBacklogIT {
     try (RawKafkaClient client = node.connect()) {
       assertThat(throttleTimes(client, 5, 4, 300)).containsOnly(0);
     }
+    assertThat(metrics.scrape()).contains("millrace_producer_pauses_total 0.0");
   }
 
   /** Sends requests that all arrive before the first is answered. */

@@ -16,6 +16,7 @@ import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.ProducerBacklog;
 import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.Acks;
+import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.PublicReason;
 import io.millrace.model.TopicName;
@@ -66,6 +67,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   private static final Errors OVERDRAWN = Errors.NOT_ENOUGH_REPLICAS;
 
   private final UnacknowledgedBatches unacknowledged = new UnacknowledgedBatches();
+  private final Metrics.Counter pauses;
 
   ProduceHandler(KafkaLoop loop) {
     super(
@@ -75,6 +77,11 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         3,
         13,
         Needs.to(WRITE, TOPIC).and(WRITE, TRANSACTIONAL_ID));
+    this.pauses =
+        loop.metrics()
+            .counter(
+                "millrace.producer.pauses",
+                "Responses that asked a Kafka producer to pause and fill its batches, without a quota.");
   }
 
   @Override
@@ -197,7 +204,9 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     ProduceRequest produce =
         new ProduceRequest(answer.entries(), acks, loop.image().version(), deadlineNanos);
     int batches = answer.entries().size();
-    answer.askForPause(backlog.onReceived(batches, records, loop.nowNanos()));
+    if (answer.askForPause(backlog.onReceived(batches, records, loop.nowNanos()))) {
+      pauses.add(1);
+    }
     Consumer<ProduceReply> whenDone =
         reply -> {
           backlog.onAnswered(batches);

@@ -267,11 +267,13 @@ final class ProduceResponseBuilder {
     }
   }
 
-  /** Sets the throttle time, if the client takes that for a pause to come (KIP-219). */
-  void askForPause(int pauseMs) {
-    if (call.version() >= PAUSING_VERSION) {
+  /** Sets the throttle time, if the client takes that for a pause to come (KIP-219); true if so. */
+  boolean askForPause(int pauseMs) {
+    boolean isAsked = pauseMs > 0 && !silent && call.version() >= PAUSING_VERSION;
+    if (isAsked) {
       response.setThrottleTimeMs(pauseMs);
     }
+    return isAsked;
   }
 
   void send() {
