@@ -4,6 +4,7 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.KeyHistoryFolder;
 import io.millrace.log.KeyIndexFolder;
+import io.millrace.log.PrivateDirectory;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.directory.ManifestFile;
@@ -28,7 +29,8 @@ import java.util.Set;
 /**
  * The copy of a stopped node's data directory on the local file system. It gets its name only when
  * all files are synced and compared, so an interrupted copy never passes for a backup. Links are
- * followed. Files keep their permissions, and their times, which retention may go by.
+ * followed. Files keep their permissions, and their times, which retention may go by. The copy as a
+ * whole is closed to other users.
  *
  * <p>Threading: one thread; blocks.
  */
@@ -107,6 +109,9 @@ public final class NodeBackup {
     PosixFileAttributeView copied = Files.getFileAttributeView(to, PosixFileAttributeView.class);
     if (original != null && copied != null) {
       copied.setPermissions(original.readAttributes().permissions());
+    }
+    if (from.equals(source)) {
+      PrivateDirectory.closeToOthers(to); // Earlier releases have left theirs open.
     }
     for (String name : disk.list(from)) {
       if (from.equals(source) && LEFT_OUT.contains(name)) {
