@@ -6,6 +6,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.system.UserText;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,6 +27,7 @@ public final class Profiles {
   private static final String SUFFIX = ".properties";
 
   private final Path folder;
+  private final boolean hasPlace;
 
   /**
    * @param registry null for that of the broker
@@ -39,6 +41,7 @@ public final class Profiles {
 
   public Profiles(Map<String, String> environment) {
     this.folder = SavedClientSettings.file(environment).resolveSibling("profiles");
+    this.hasPlace = SavedClientSettings.hasPlace(environment);
   }
 
   private Path file(String name) {
@@ -97,7 +100,24 @@ public final class Profiles {
    * @param name empty for none
    */
   public void use(String name) throws IOException {
-    Files.writeString(Files.createDirectories(folder).resolve("current"), name + "\n");
+    Files.writeString(createFolder().resolve("current"), name + "\n");
+  }
+
+  private Path createFolder() throws IOException {
+    if (!hasPlace) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "this user has no home directory to keep profiles in; set HOME or XDG_CONFIG_HOME to a writable folder");
+    }
+    try {
+      return Files.createDirectories(folder);
+    } catch (FileSystemException e) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "the folder of profiles, %s, cannot be created (%s); if this user has no home directory, set HOME or XDG_CONFIG_HOME to a writable folder"
+              .formatted(folder, e),
+          e);
+    }
   }
 
   /** Writes a new profile, which only its owner can read. */
@@ -108,7 +128,7 @@ public final class Profiles {
           ErrorCode.INVALID_REQUEST,
           "profile '%s' exists; delete it first, or edit %s".formatted(name, file));
     }
-    Files.createDirectories(folder);
+    createFolder();
     if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       Files.createFile(
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

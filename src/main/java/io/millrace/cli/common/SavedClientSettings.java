@@ -49,6 +49,12 @@ public final class SavedClientSettings {
     }
   }
 
+  /** False for a user without a home directory, for which Java has the name "?". */
+  static boolean hasPlace(Map<String, String> environment) {
+    return !environment.getOrDefault("XDG_CONFIG_HOME", "").isEmpty()
+        || file(environment).isAbsolute();
+  }
+
   static Path file(Map<String, String> environment) {
     String configured = environment.getOrDefault("XDG_CONFIG_HOME", "");
     Path folder =

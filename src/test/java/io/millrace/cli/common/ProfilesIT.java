@@ -25,6 +25,16 @@ class ProfilesIT {
   }
 
   @Test
+  void shouldNameAMissingHomeDirectory() throws IOException {
+    Path unwritable = Files.createFile(folder.resolve("file"));
+    for (String home : new String[] {"?", "", unwritable.toString()}) {
+      run("profile create p -b localhost:7070", "XDG_CONFIG_HOME", "", "HOME", home)
+          .assertFailed(1, "has no home directory");
+    }
+    run("profile create p -b localhost:7070", "HOME", "?").succeeded();
+  }
+
+  @Test
   void shouldUseAProfileOnlyForItsOwnCluster() throws IOException {
     try (CommandBroker broker =
         new CommandBroker(folder.resolve("data"), "security.mode", "enforce")) {
