@@ -95,10 +95,13 @@ public final class TicketAdmin {
         new Scope(
             topics.stream().map(TicketAdmin::topic).collect(Collectors.toSet()),
             operations.stream().map(TicketAdmin::operation).collect(Collectors.toSet()),
-            prefixes(keyPrefixes, "keyPrefixes"),
+            prefixes(keyPrefixes, "keyPrefixes", "leave it out to allow all keys"),
             where == null ? "" : condition(where),
             select == null ? "" : selection(select),
-            prefixes(writeKeyPrefixes, "writeKeyPrefixes"));
+            prefixes(
+                writeKeyPrefixes,
+                "writeKeyPrefixes",
+                "to allow all keys, leave it out and use the operation " + WRITE_ALL_KEYS));
     boolean writesAllKeys = operations.contains(WRITE_ALL_KEYS);
     if (writesAllKeys && writeKeyPrefixes != null) {
       throw new StreamException(
@@ -181,14 +184,13 @@ public final class TicketAdmin {
   }
 
   /** An empty list or prefix is refused for the same reason as a blank condition. */
-  private static Set<String> prefixes(@Nullable List<String> prefixes, String name) {
+  private static Set<String> prefixes(@Nullable List<String> prefixes, String name, String advice) {
     if (prefixes == null) {
       return Set.of();
     }
     if (prefixes.isEmpty() || prefixes.contains("")) {
       throw new StreamException(
-          ErrorCode.INVALID_REQUEST,
-          name + " is empty or has an empty prefix; leave it out to allow all records");
+          ErrorCode.INVALID_REQUEST, name + " is empty or has an empty prefix; " + advice);
     }
     return Set.copyOf(prefixes);
   }

@@ -61,4 +61,10 @@ class TicketAdminTest {
     assertThatThrownBy(() -> scope("write-all-keys", OWN, null, OWN))
         .hasMessageContaining("contradicts");
   }
+
+  @Test
+  void shouldSayHowToWriteAllKeysInPlaceOfAnEmptyPrefix() {
+    assertThatThrownBy(() -> scope("write", null, IS_OWNER, List.of("")))
+        .hasMessageEndingWith("leave it out and use the operation write-all-keys");
+  }
 }
