@@ -1,1 +1,1 @@
-num.partitions: 3
+auto.create.topics.enable: false

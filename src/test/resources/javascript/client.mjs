@@ -78,7 +78,7 @@ for (const group of ['late-loop', 'late-handler']) {
   let queue;
   while (!queue?.partitions?.length) queue = await (await fetch(`${url}/v1/queues/${group}`, { headers })).json();
   assert.equal(queue.settings['share.auto.offset.reset'], undefined);
-  assert.equal(queue.partitions[0].startOffset, queue.partitions[0].logEndOffset);
+  assert.ok(Number(queue.partitions[0].position) > 0);
 }
 await Promise.all(late.map((worker) => worker.stop()));
 await assert.rejects(millrace.work({ ...jobs, group: 'shifts' })[Symbol.asyncIterator]().next(), { message: /not a share group/ });

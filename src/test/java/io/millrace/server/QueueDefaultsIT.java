@@ -169,6 +169,10 @@ class QueueDefaultsIT {
     // then
     assertThat(take("kafka")).containsExactly("scheduled");
     assertThat(settings("kafka")).isEmpty();
+    configure("kafka", "share.schedule.enable", "true");
+    write("kafka", "tomorrow", DAY_MS);
+    write("kafka", "now", 0);
+    assertThat(take("kafka")).as("after the guide's command").containsExactly("now");
   }
 
   @Test
