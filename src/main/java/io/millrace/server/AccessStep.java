@@ -107,6 +107,7 @@ final class AccessStep implements StartStep {
             this::users,
             () -> metadata.latest().get().disconnects(),
             settings,
+            SettingsCheck.isLocal(settings),
             issuers,
             TimeSource.SYSTEM,
             new AccessJournal(auditTrail(), journal::add));

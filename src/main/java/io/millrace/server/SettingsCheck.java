@@ -166,6 +166,15 @@ final class SettingsCheck {
     return literal == null ? host.equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
   }
 
+  /** Whether all listeners for clients are on loopback. */
+  static boolean isLocal(SettingValues settings) {
+    return Stream.of(Listener.values())
+            .filter(listener -> isListening(settings, listener))
+            .allMatch(listener -> isLoopback(settings.get(listener.host())))
+        && KafkaListeners.of(settings).stream()
+            .allMatch(listener -> !listener.isNamed() || isLoopback(listener.address().host()));
+  }
+
   private static boolean isListening(SettingValues settings, Listener listener) {
     boolean isReplaced = listener == Listener.KAFKA && KafkaListeners.first(settings).isNamed();
     return !isReplaced && settings.get(listener.port()) >= 0;

@@ -1339,9 +1339,9 @@ paths:
             example: {topics: [orders], operations: [read], keyPrefixes: [ann/], seconds: 300}
       responses:
         '201':
-          description: The ticket, to be sent as a bearer token.
+          description: The ticket, to be sent as a bearer token, and a warning if a client can evade its restrictions by omitting it.
           content:
-            application/json: {schema: {type: object, required: [ticket], properties: {ticket: {type: string}}}}
+            application/json: {schema: {type: object, required: [ticket], properties: {ticket: {type: string}, warning: {type: string}}}}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/tickets/current:

@@ -98,6 +98,7 @@ public abstract class EndpointFixture implements AutoCloseable {
             users,
             () -> Disconnects.NONE,
             settings,
+            /* isLocal= */ true,
             TestIssuer.issuers(settings, TimeSource.SYSTEM),
             TimeSource.SYSTEM,
             new AccessJournal(events::add));

@@ -19,6 +19,8 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.Scope;
 import io.millrace.model.access.TicketHolder;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.SecuritySettings;
+import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.Disconnects;
@@ -33,12 +35,16 @@ import io.vertx.ext.web.RoutingContext;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The log-ins of all clients of this node. Passwords and tokens are checked on workers, at most two
@@ -48,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: thread-safe. Futures complete on the caller's context.
  */
 public final class ClientLogins {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientLogins.class);
   private static final String IDENTITY = "millrace.identity";
   private static final String REFUSAL = "millrace.refusal";
 
@@ -76,6 +83,9 @@ public final class ClientLogins {
   private final TimeSource time;
   private final int maxTicketBytes;
   private final AccessJournal journal;
+  private final SecurityMode mode;
+  private final boolean isLocal;
+  private final AtomicBoolean hasWarnedOfTickets = new AtomicBoolean();
   private final WorkerExecutor workers;
   private final FailureDelays delays = new FailureDelays();
   private final Permits.PerKey<String> checksByAddress = new Permits.PerKey<>(CHECKS_PER_ADDRESS);
@@ -83,6 +93,7 @@ public final class ClientLogins {
   /**
    * @param users the newest image
    * @param disconnects those of that image
+   * @param isLocal whether all listeners are on loopback
    * @throws io.millrace.model.StreamException INVALID_CONFIG if the settings for certificates
    *     cannot be read
    */
@@ -91,6 +102,7 @@ public final class ClientLogins {
       Supplier<AccessImage> users,
       Supplier<Disconnects> disconnects,
       SettingValues settings,
+      boolean isLocal,
       TokenIssuers issuers,
       TimeSource time,
       AccessJournal journal) {
@@ -112,6 +124,8 @@ public final class ClientLogins {
                     TokenExchange.MAX_TICKET_MESSAGE_BYTES)
                 - AUTHENTICATE_BYTES);
     this.journal = journal;
+    this.mode = settings.get(SecuritySettings.SECURITY_MODE);
+    this.isLocal = isLocal;
     this.workers = vertx.createSharedWorkerExecutor("log-in", WORKERS);
   }
 
@@ -182,6 +196,15 @@ public final class ClientLogins {
                   + " authentication over HTTP, or as sasl.username and sasl.password in Java"
               : "tickets are issued by authenticated users, and not by other tickets");
     }
+    Optional<String> warning = ticketWarning(scope);
+    if (warning.isPresent() && mode == SecurityMode.OPEN && !isLocal) {
+      access.auditChange(audited, false);
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "no ticket was issued, since other machines can reach this node, and " + warning.get());
+    } else if (warning.isPresent() && !hasWarnedOfTickets.getAndSet(true)) {
+      LOG.warn("a ticket has restrictions, but {}", warning.get());
+    }
     String ticket =
         authenticator
             .tickets()
@@ -199,6 +222,14 @@ public final class ClientLogins {
     }
     access.auditChange(audited, true);
     return ticket;
+  }
+
+  /** The reason why a ticket's restrictions protect nothing; empty if they do, or it has none. */
+  public Optional<String> ticketWarning(Scope scope) {
+    return mode == SecurityMode.ENFORCE || scope.isUnlimited()
+        ? Optional.empty()
+        : Optional.of(
+            "a client that omits its ticket gets full access until security.mode is enforce");
   }
 
   /** See {@link Tickets#expire}. */

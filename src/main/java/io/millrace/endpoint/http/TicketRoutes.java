@@ -66,7 +66,9 @@ final class TicketRoutes implements HttpRoutes {
     String label = body.text("label", "");
     body.refuseOthers();
     String ticket = new TicketAdmin(logins, access).issue(scope, holder, seconds, label);
-    JsonReply.send(context, 201, new JsonObject().put("ticket", ticket));
+    JsonObject reply = new JsonObject().put("ticket", ticket);
+    logins.ticketWarning(scope).ifPresent(warning -> reply.put("warning", warning));
+    JsonReply.send(context, 201, reply);
   }
 
   private static Scope scope(List<String> topics, JsonMembers body) {

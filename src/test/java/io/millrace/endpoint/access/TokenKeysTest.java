@@ -121,6 +121,7 @@ class TokenKeysTest {
         new TestUsers(),
         () -> Disconnects.NONE,
         settings,
+        /* isLocal= */ true,
         TestIssuer.issuers(settings, time),
         time,
         new AccessJournal(AuditTrail.NONE));
