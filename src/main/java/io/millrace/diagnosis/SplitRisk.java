@@ -8,6 +8,8 @@ public enum SplitRisk {
   EARLIER_JAVASCRIPT("JavaScript client %s (an earlier release): " + Effects.UNORDERED),
   END_OFFSET(
       "writer %s with ifEndOffset: each such write fails, until it names a partition and that partition's end"),
+  MESSAGE_IDS(
+      "writer %s with message ids: a retry can be stored again, or fail with MESSAGE_ID_REUSED, unless the split comes five minutes after the last such write"),
   CHOSEN_PARTITIONS(
       "reader %s of chosen partitions: it stops getting the keys that move, and gets no error"),
   NAMED_END_OFFSET(

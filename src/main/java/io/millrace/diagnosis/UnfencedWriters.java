@@ -1,6 +1,7 @@
 package io.millrace.diagnosis;
 
 import io.millrace.model.TopicId;
+import io.millrace.model.config.AutomaticIdWindow;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -20,8 +21,6 @@ public final class UnfencedWriters {
   public static final int REMEMBERED_MINUTES = 10;
 
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long REMEMBERED_NANOS =
-      TimeUnit.MINUTES.toNanos(REMEMBERED_MINUTES) + REFRESH_NANOS;
 
   /** For each risk, so that many writers with one do not hide a writer with another. */
   private static final int MAX_PER_TOPIC = 10;
@@ -66,9 +65,17 @@ public final class UnfencedWriters {
 
   /** Forgets the topics without recent writers. */
   public void expire(long nowNanos) {
-    for (Map<TopicId, List<Writer>> byTopic : byRisk.values()) {
-      byTopic.values().removeIf(writers -> nowNanos - writers.get(0).seenNanos > REMEMBERED_NANOS);
-    }
+    byRisk.forEach(
+        (risk, byTopic) ->
+            byTopic.values().removeIf(writers -> !isRecent(writers.getFirst(), risk, nowNanos)));
+  }
+
+  private static boolean isRecent(Writer writer, SplitRisk risk, long nowNanos) {
+    long rememberedNanos =
+        risk == SplitRisk.MESSAGE_IDS
+            ? TimeUnit.MILLISECONDS.toNanos(AutomaticIdWindow.WINDOW_MS)
+            : TimeUnit.MINUTES.toNanos(REMEMBERED_MINUTES);
+    return nowNanos - writer.seenNanos <= rememberedNanos + REFRESH_NANOS;
   }
 
   /** The recent writers of a topic. */
@@ -78,7 +85,7 @@ public final class UnfencedWriters {
         (risk, byTopic) -> {
           List<String> recent =
               byTopic.getOrDefault(topic, List.of()).stream()
-                  .filter(each -> nowNanos - each.seenNanos <= REMEMBERED_NANOS)
+                  .filter(each -> isRecent(each, risk, nowNanos))
                   .map(each -> risk.describe(each.clientId, each.address))
                   .toList();
           recent.stream().distinct().forEach(text -> all.add(new SplitRisk.Client(risk, text)));

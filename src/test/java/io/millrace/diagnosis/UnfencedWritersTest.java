@@ -31,4 +31,18 @@ final class UnfencedWritersTest {
             "writer 'ledger' at host with ifEndOffset");
     assertThat(writers.describe(topic, TimeUnit.MINUTES.toNanos(11))).isEmpty();
   }
+
+  @Test
+  void shouldForgetAWriterWithIdsAfterTheirWindow() {
+    // given
+    UnfencedWriters writers = new UnfencedWriters();
+    TopicId topic = new TopicId(1, 2);
+
+    // when
+    writers.onWrite(topic, SplitRisk.MESSAGE_IDS, "shop", "host", 0);
+
+    // then
+    assertThat(writers.describe(topic, TimeUnit.MINUTES.toNanos(5))).hasSize(1);
+    assertThat(writers.describe(topic, TimeUnit.MINUTES.toNanos(6))).isEmpty();
+  }
 }

@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.cli.TerminalRun;
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordMetadata;
@@ -53,6 +54,24 @@ final class MessageIdsIT {
   @AfterAll
   static void stop() {
     nodes.close();
+  }
+
+  @Test
+  void shouldNotSplitWhileARetryCouldReachAChild() throws Exception {
+    // given
+    http.post("/v1/topics/placed", JsonObject.of("partitions", 1));
+    http.post("/v1/topics/named", JsonObject.of("partitions", 1));
+    write("placed/records", "a", PAID);
+    write("named/records", "a", PAID.copy().put("partition", 0));
+    String split = "topic split -b " + nodes.address(1, Listener.TCP);
+
+    // when // then
+    TerminalRun.result((split + " placed").split(" ")).assertFailed(1, "with message ids");
+    assertThat(write("placed/records", "a", PAID).getBoolean("duplicate")).isTrue();
+    assertThat(TerminalRun.result((split + " placed --force").split(" ")).exitCode()).isZero();
+    assertThat(TerminalRun.result((split + " named").split(" ")).exitCode()).isZero();
+    assertThat(write("named/records", "a", PAID.copy().put("partition", 0)).getBoolean("duplicate"))
+        .isTrue();
   }
 
   @Test

@@ -15,7 +15,7 @@ public final class AutomaticIdWindow {
   public static final Map<String, String> REQUEST =
       Map.of(MESSAGE_ID_WINDOW_AUTOMATIC.name(), "true");
 
-  private static final String WINDOW_MS = "300000";
+  public static final long WINDOW_MS = 300_000;
 
   private AutomaticIdWindow() {}
 
@@ -39,7 +39,7 @@ public final class AutomaticIdWindow {
       if (now.isGiven(MESSAGE_ID_WINDOW_MS)) {
         all.remove(mark);
       } else {
-        all.put(MESSAGE_ID_WINDOW_MS.name(), WINDOW_MS);
+        all.put(MESSAGE_ID_WINDOW_MS.name(), Long.toString(WINDOW_MS));
       }
     }
     return all;
