@@ -206,7 +206,7 @@ class ApplyIT {
   }
 
   @Test
-  void shouldWarnOfAChangedUnitUnlessTheVersionIsBreaking() throws IOException {
+  void shouldRefuseAChangedUnitUnlessTheVersionIsBreaking() throws IOException {
     // given
     String version =
         "{type: avro, schema: '{\"type\":\"long\",\"logicalType\":\"timestamp-%s\"}', breaking: %s}";
@@ -214,14 +214,15 @@ class ApplyIT {
     String millis = version.formatted("millis", false);
 
     // then
-    assertThat(
-            apply(broker, file.formatted(millis, version.formatted("micros", false)), "--dry-run")
-                .err())
-        .contains("warning: subject times: compared with version 1, the schema changes from");
-    assertThat(
-            apply(broker, file.formatted(millis, version.formatted("micros", true)), "--dry-run")
-                .err())
-        .doesNotContain("warning");
+    CommandResult refused =
+        apply(broker, file.formatted(millis, version.formatted("micros", false)));
+    assertThat(refused.exitCode()).isNotZero();
+    assertThat(refused.err()).contains("the schema changes from", "'breaking: true'");
+    CommandResult applied =
+        apply(broker, file.formatted(millis, version.formatted("micros", true)));
+    applied.succeeded();
+    assertThat(applied.err()).doesNotContain("warning");
+    assertThat(broker.talk("export").out()).containsPattern("timestamp-micros.*\\s+breaking: true");
   }
 
   @Test

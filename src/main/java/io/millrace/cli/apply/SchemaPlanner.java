@@ -27,6 +27,8 @@ import java.util.stream.IntStream;
  * cannot check one against versions and references that it does not have yet.
  */
 final class SchemaPlanner {
+  private static final String HOW_TO_BREAK = "; to register it anyway, give it 'breaking: true'";
+
   private static final int NOT_REGISTERED = 0;
 
   /** A schema, whose number is known once it is found or registered. */
@@ -199,15 +201,18 @@ final class SchemaPlanner {
     if (version.isBreaking()) {
       return;
     } else if (!problems.isEmpty()) {
-      throw version
-          .source()
-          .invalid(problems.get(0) + "; to register it anyway, give it 'breaking: true'");
+      throw version.source().invalid(problems.get(0) + HOW_TO_BREAK);
     }
+    Optional<String> misreading = Optional.empty();
     try {
+      misreading = SchemaWarnings.misreading(schema, numbers, earlier::apply);
       SchemaWarnings.of(schema, numbers, earlier::apply)
           .forEach(warning -> plan.warn("subject %s: %s".formatted(subject, warning)));
     } catch (StreamException e) {
       plan.warn("subject %s: not all versions are compared: %s".formatted(subject, e.getMessage()));
+    }
+    if (misreading.isPresent()) {
+      throw version.source().invalid(misreading.get() + HOW_TO_BREAK);
     }
   }
 

@@ -4,6 +4,8 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.collection.JsonMap;
 import io.millrace.schema.format.CompatibilityLevel;
+import io.millrace.schema.format.ParsedSchema;
+import io.millrace.schema.format.SchemaWarnings;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 
 /** The export of a registry, without ids and numbers of versions: each registry gives its own. */
 final class SchemasExport {
@@ -43,13 +46,7 @@ final class SchemasExport {
     for (int number : registry.versions(name)) {
       Map<String, Object> version = version(name, number);
       // The level may have been another when the version was registered.
-      if (!earlier.isEmpty()
-          && !level
-              .problems(
-                  registry.text(name, number).parse(true),
-                  earlier,
-                  each -> registry.text(name, each).parse(true))
-              .isEmpty()) {
+      if (!earlier.isEmpty() && isBreaking(name, number, earlier, level)) {
         version.put("breaking", true);
         hasLevel = true;
       }
@@ -59,6 +56,14 @@ final class SchemasExport {
     return hasLevel
         ? JsonMap.of("compatibility", YamlValue.spelled(level), "versions", versions)
         : Map.of("versions", versions);
+  }
+
+  private boolean isBreaking(
+      String subject, int number, List<Integer> earlier, CompatibilityLevel level) {
+    IntFunction<ParsedSchema> versions = each -> registry.text(subject, each).parse(true);
+    ParsedSchema schema = versions.apply(number);
+    return !level.problems(schema, earlier, versions).isEmpty()
+        || SchemaWarnings.misreading(schema, earlier, versions::apply).isPresent();
   }
 
   private Map<String, Object> version(String subject, int number) {

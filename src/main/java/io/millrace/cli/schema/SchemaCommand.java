@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,6 +69,19 @@ public final class SchemaCommand extends CommandGroup {
         paramLabel = "NAME=SUBJECT:VERSION",
         description = "A schema reference; may be repeated.")
     private Map<String, String> references = new LinkedHashMap<>();
+
+    @Option(
+        names = "--force",
+        description =
+            "Accept a compatible change that Avro's readers misread, such as a decimal's scale.")
+    private boolean force;
+
+    /** The reason why this schema needs {@code --force}; empty if it does not, or has it. */
+    Optional<String> refusal(SchemaReaders readers, JsonObject body) throws InterruptedException {
+      return force
+          ? Optional.empty()
+          : readers.misreading(body).map(change -> change + "; to accept that, add --force");
+    }
 
     String path() {
       return "/subjects/" + RegistryOptions.segment(subject) + "/versions";
@@ -207,9 +221,14 @@ public final class SchemaCommand extends CommandGroup {
       throws InterruptedException {
     RegistryOptions registry = client.registry(address.url);
     JsonObject body = schema.body();
+    SchemaReaders readers = new SchemaReaders(registry, schema.subject);
+    Optional<String> refusal = schema.refusal(readers, body);
+    if (refusal.isPresent()) {
+      throw new StreamException(ErrorCode.POLICY_VIOLATION, refusal.get());
+    }
     JsonObject answer = schema.post(registry, schema.path(), body);
     print("id " + answer.getInteger("id"));
-    warnOfChanges(new SchemaReaders(registry, schema.subject), body);
+    warnOfChanges(readers, body);
   }
 
   private void warnOfChanges(SchemaReaders readers, JsonObject body) throws InterruptedException {
@@ -233,12 +252,15 @@ public final class SchemaCommand extends CommandGroup {
       answer.getJsonArray("messages").forEach(message -> print("  " + message));
     }
     JsonObject verdict = check(registry, schema, "", body);
-    boolean allowed = isCompatible(verdict);
+    SchemaReaders readers = new SchemaReaders(registry, schema.subject);
+    Optional<String> refusal =
+        isCompatible(verdict) ? schema.refusal(readers, body) : Optional.empty();
+    boolean allowed = isCompatible(verdict) && refusal.isEmpty();
     print(allowed ? "may be registered" : "may not be registered");
+    refusal.ifPresent(reason -> print("  " + Escapes.show(reason)));
     if (verdict.getJsonArray("messages").encode().contains("the schema is not ")) {
       print(schema.readAs(body));
     }
-    SchemaReaders readers = new SchemaReaders(registry, schema.subject);
     if (allowed) {
       warnOfChanges(readers, body);
     }

@@ -3,6 +3,7 @@ package io.millrace.cli.schema;
 import io.millrace.cli.common.RegistryOptions;
 import io.millrace.cli.common.RegistrySchemas;
 import io.millrace.cli.common.Table;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.format.ParsedSchema;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -75,16 +77,56 @@ final class SchemaReaders {
       return List.of();
     }
     try {
-      List<Integer> versions =
-          new JsonArray(registry.send("GET", subject + "/versions", null))
-              .stream().map(Integer.class::cast).toList();
-      return SchemaWarnings.of(
-          schemas.parsed("in the file", schema),
-          versions,
-          version -> schemas.schema(subject + "/versions/" + version));
+      return SchemaWarnings.of(schemas.parsed("in the file", schema), versions(), this::version);
     } catch (StreamException e) {
       return List.of("not all versions are compared: " + e.getMessage());
     }
+  }
+
+  /**
+   * The {@link SchemaWarnings#misreading} of a schema that the subject does not have yet.
+   *
+   * @param schema as in a request to register it
+   */
+  Optional<String> misreading(JsonObject schema) throws InterruptedException {
+    if (!SchemaFormat.AVRO.name().equals(schema.getString("schemaType"))) {
+      return Optional.empty();
+    }
+    Optional<String> change;
+    try {
+      change =
+          SchemaWarnings.misreading(
+              schemas.parsed("in the file", schema), versions(), this::version);
+    } catch (StreamException e) {
+      if (e.code() == ErrorCode.CONNECTION_LOST) {
+        throw e;
+      }
+      // A new subject, an invalid schema, or versions that cannot be read. The registry's refusal
+      // or the warnings name the latter two.
+      return Optional.empty();
+    }
+    return change.isEmpty() || isRegistered(schema) ? Optional.empty() : change;
+  }
+
+  private boolean isRegistered(JsonObject schema) throws InterruptedException {
+    try {
+      registry.send("POST", subject, schema);
+      return true;
+    } catch (StreamException e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private List<Integer> versions() throws InterruptedException {
+    return new JsonArray(registry.send("GET", subject + "/versions", null))
+        .stream().map(Integer.class::cast).toList();
+  }
+
+  private ParsedSchema version(int number) throws InterruptedException {
+    return schemas.schema(subject + "/versions/" + number);
   }
 
   /** The consumer groups that read the topic, with their members' clients. */

@@ -8,9 +8,11 @@ import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The differences between a writer's and a reader's schema that Avro's rules of compatibility
@@ -36,6 +38,7 @@ final class AvroDifferences {
 
   private final Set<LogicalChange> changes = EnumSet.noneOf(LogicalChange.class);
   private final List<String> warnings = new ArrayList<>();
+  private @Nullable String misreading;
   private int steps;
 
   private record Pair(String path, Schema writer, Schema reader) {}
@@ -70,6 +73,11 @@ final class AvroDifferences {
   /** A sentence for each of the first differences. */
   List<String> warnings() {
     return warnings;
+  }
+
+  /** The first change by which Avro's own reader gives another value than the written one. */
+  Optional<String> misreading() {
+    return Optional.ofNullable(misreading);
   }
 
   private void warn(String sentence) {
@@ -156,13 +164,17 @@ final class AvroDifferences {
               "Millrace's readers report an error, but other Avro readers get wrong values";
         };
     if (!effect.isEmpty()) {
-      warn(
+      String sentence =
           "%s changes from %s to %s; %s"
               .formatted(
                   path.isEmpty() ? "the schema" : "'" + path + "'",
                   LogicalChange.nameOf(older),
                   LogicalChange.nameOf(newer),
-                  effect));
+                  effect);
+      warn(sentence);
+      if (misreading == null && change.isMisread()) {
+        misreading = sentence;
+      }
     }
   }
 

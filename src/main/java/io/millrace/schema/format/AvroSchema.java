@@ -137,6 +137,13 @@ final class AvroSchema implements ParsedSchema {
         && new AvroDifferences(((AvroSchema) earlier).schema, schema, true).keepsValues();
   }
 
+  /** See {@link SchemaWarnings#misreading}. */
+  Optional<String> misreadingAfter(AvroSchema earlier) {
+    return new AvroDifferences(earlier.schema, schema, true)
+        .misreading()
+        .or(() -> new AvroDifferences(schema, earlier.schema, false).misreading());
+  }
+
   /** The sentences of {@link SchemaWarnings}, for readers of either version. */
   Stream<String> warningsAfter(AvroSchema earlier) {
     return Stream.concat(

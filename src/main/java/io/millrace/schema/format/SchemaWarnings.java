@@ -3,6 +3,7 @@ package io.millrace.schema.format;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The warnings of changes that every compatibility level accepts, although readers may get other
@@ -45,5 +46,21 @@ public final class SchemaWarnings {
         .limit(MAX_WARNINGS)
         .map(one -> "compared with version %s, %s".formatted(one.getValue(), one.getKey()))
         .toList();
+  }
+
+  /**
+   * The change that needs its author's consent, since Avro's own readers get wrong values, as of a
+   * decimal with another scale. Only the latest version counts, so that consent is given once.
+   *
+   * @param numbers in ascending order
+   */
+  public static <E extends Exception> Optional<String> misreading(
+      ParsedSchema next, List<Integer> numbers, Versions<E> versions) throws E {
+    return next instanceof AvroSchema avro
+            && !numbers.isEmpty()
+            && versions.get(numbers.getLast()) instanceof AvroSchema latest
+        ? avro.misreadingAfter(latest)
+            .map(change -> "compared with version %s, %s".formatted(numbers.getLast(), change))
+        : Optional.empty();
   }
 }

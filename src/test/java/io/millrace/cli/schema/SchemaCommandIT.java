@@ -82,12 +82,18 @@ class SchemaCommandIT {
 
     // then
     assertThat(run(admin, "schema", "register", "times-value", millis)).doesNotContain("warning");
-    assertThat(run(admin, "schema", "check", "times-value", micros))
-        .startsWith("0")
-        .contains(warning);
-    assertThat(run(admin, "schema", "register", "times-value", micros))
-        .startsWith("0")
-        .contains(warning);
+    for (String command : List.of("check", "register")) {
+      assertThat(run(admin, "schema", command, "times-value", micros))
+          .startsWith("1")
+          .contains("changes from timestamp-millis", "add --force");
+      assertThat(run(admin, "schema", command, "times-value", micros, "--force"))
+          .startsWith("0")
+          .contains(warning);
+    }
+    String documented = file("next.avsc", time.formatted("micros\",\"note\":\"next"));
+    for (String needsNoForce : List.of(millis, micros, documented)) {
+      assertThat(run(admin, "schema", "register", "times-value", needsNoForce)).startsWith("0");
+    }
   }
 
   private void refusesATextThatHasBecomeBytes(List<String> admin, List<String> tcp)
