@@ -107,6 +107,12 @@ class TopicGuardsIT {
           ''                        | -c cleanup.policy=compact | for only 604800000 ms
           ''                        | -c key.index.enable=true  | for only 604800000 ms
           -c cleanup.policy=compact | -c cleanup.policy=delete  | compaction
+          ''                        | -c deletion.protection=true | lacks deletion.protection=true
+          ''                        | -c message.id.window.ms=1h | lacks message.id.window.ms=
+          ''                        | -c queue.retention.ms=30d | lacks queue.retention.ms=
+          -c retention.ms=-1        | -c key.index.enable=true  | lacks key.index.enable=true
+          -c flush.mode=async       | -c flush.mode=ack         | lacks flush.mode=ack
+          ''                        | -c ticket.subject.header=user | lacks ticket.subject.header=user
           """)
   void shouldRefuseAnExistingTopicThatHasLess(String present, String asked, String reason) {
     // given
@@ -130,6 +136,9 @@ class TopicGuardsIT {
           -c retention.ms=1d        | ''
           -c retention.ms=1d        | -c flush.mode=async
           ''                        | -c retention.ms=7d
+          -c message.id.window.ms=2h | -c message.id.window.ms=1h
+          -c deletion.protection=true | -c deletion.protection=false
+          -c segment.bytes=2000000  | -c segment.bytes=4000000 -c flush.mode=ack
           """)
   void shouldAcceptAnExistingTopicThatHasAsMuch(String present, String asked) {
     // given

@@ -1,5 +1,9 @@
 package io.millrace.cli.topic;
 
+import static io.millrace.model.config.TopicSettings.FLUSH_MODE;
+import static io.millrace.model.config.TopicSettings.MESSAGE_ID_WINDOW_MS;
+import static io.millrace.model.config.TopicSettings.TICKET_SUBJECT_HEADER;
+
 import io.millrace.cli.common.AdminSession;
 import io.millrace.client.Admin;
 import io.millrace.client.SettingsAdmin;
@@ -9,12 +13,14 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.RetentionChange;
+import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.SettingsReport;
 import io.millrace.model.config.TableRetention;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.config.TopicSettings.FlushMode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,12 +32,29 @@ import java.util.Optional;
  * client's first request may have created it, with the defaults.
  */
 final class ExistingTopic {
+  /**
+   * The features and protections that an application relies on. Tuning is the operator's matter.
+   */
+  private static final List<Setting<Boolean>> SWITCHES =
+      List.of(
+          TopicSettings.DELETION_PROTECTION,
+          TopicSettings.KEY_INDEX_ENABLE,
+          TopicSettings.KEY_HISTORY_ENABLE,
+          TopicSettings.ERASURE_ENABLE,
+          TopicSettings.PRESENCE_ENABLE,
+          TopicSettings.REMOTE_STORAGE_ENABLE,
+          TopicSettings.DEAD_LETTERS,
+          TopicSettings.VALIDATE_RECORDS,
+          TopicSettings.KEY_SCHEMA_VALIDATION,
+          TopicSettings.VALUE_SCHEMA_VALIDATION);
+
   private ExistingTopic() {}
 
   /**
    * @param partitions -1 if none were asked for
    * @return a warning if the caller may not see enough to compare
-   * @throws StreamException TOPIC_ALREADY_EXISTS if it has fewer partitions, or retains less
+   * @throws StreamException TOPIC_ALREADY_EXISTS if it has fewer partitions, retains less, or lacks
+   *     a feature or a protection
    */
   static Optional<String> check(
       Admin admin, TopicName name, int partitions, Map<String, String> asked)
@@ -60,11 +83,14 @@ final class ExistingTopic {
     if (!wanted.equals(own)) {
       Optional<SettingValues> defaults = defaults(admin);
       if (defaults.isPresent() || own.given().keySet().containsAll(wanted.given().keySet())) {
-        lacks.addAll(losses(wanted, own, defaults.orElse(TopicSettings.of(Map.of()))));
+        SettingValues common = defaults.orElse(TopicSettings.of(Map.of()));
+        int replicas = topic.partitions().getFirst().replicas().size();
+        lacks.addAll(losses(wanted, own, common));
+        lacks.addAll(weaker(wanted.orElse(common), own.orElse(common), replicas));
       } else {
         warning =
             Optional.of(
-                "warning: the retention of '%s' was not compared, since you may not describe the cluster's settings"
+                "warning: the settings of '%s' were not compared, since you may not describe the cluster's settings"
                     .formatted(name));
       }
     }
@@ -105,6 +131,32 @@ final class ExistingTopic {
                               || BrokerSettings.named(each).isEmpty());
               return TopicDefaults.of(BrokerSettings.of(given));
             });
+  }
+
+  private static List<String> weaker(SettingValues wanted, SettingValues own, int replicas) {
+    List<Setting<?>> weaker = new ArrayList<>();
+    SWITCHES.stream().filter(each -> wanted.get(each) && !own.get(each)).forEach(weaker::add);
+    if (wanted.get(MESSAGE_ID_WINDOW_MS) > own.get(MESSAGE_ID_WINDOW_MS)) {
+      weaker.add(MESSAGE_ID_WINDOW_MS);
+    }
+    long jobsKeptMs = TopicSettings.queueRetentionMs(own);
+    if (jobsKeptMs >= 0 && wanted.get(TopicSettings.QUEUE_RETENTION_MS) > jobsKeptMs) {
+      weaker.add(TopicSettings.QUEUE_RETENTION_MS);
+    }
+    if (TopicSettings.minInSyncReplicas(wanted, replicas)
+        > TopicSettings.minInSyncReplicas(own, replicas)) {
+      weaker.add(TopicSettings.MIN_INSYNC_REPLICAS);
+    }
+    if (wanted.get(FLUSH_MODE) == FlushMode.ACK && own.get(FLUSH_MODE) != FlushMode.ACK) {
+      weaker.add(FLUSH_MODE);
+    }
+    String header = wanted.get(TICKET_SUBJECT_HEADER);
+    if (!header.isEmpty() && !header.equals(own.get(TICKET_SUBJECT_HEADER))) {
+      weaker.add(TICKET_SUBJECT_HEADER);
+    }
+    return weaker.stream()
+        .map(each -> "it lacks %s=%s".formatted(each.name(), wanted.given().get(each.name())))
+        .toList();
   }
 
   private static List<String> losses(

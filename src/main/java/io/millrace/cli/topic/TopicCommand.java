@@ -100,7 +100,7 @@ public final class TopicCommand extends CommandGroup {
       @Option(
               names = "--if-not-exists",
               description =
-                  "Skip topics that already exist, unless they have fewer partitions or retain less.")
+                  "Skip topics that already exist, unless they have fewer partitions, retain less, or lack a feature or a protection.")
           boolean ifNotExists,
       @Mixin OutputOption output)
       throws InterruptedException {
