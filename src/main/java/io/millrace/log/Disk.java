@@ -41,7 +41,7 @@ public interface Disk {
    * Drops the bytes of a file that a failed write-back has left only in the page cache, so that
    * reads show what the disk has. Later writes can then be synced. It promises no durability.
    *
-   * @return the error of a write-back that no fsync has reported
+   * @return the error of a write-back that it has found to have failed
    */
   Optional<IOException> dropCache(Path file) throws IOException;
 

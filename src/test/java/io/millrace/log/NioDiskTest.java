@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -111,6 +112,25 @@ final class NioDiskTest {
       // when / then
       assertThatThrownBy(() -> file.write(bytes("x"), 0)).isInstanceOf(DiskFullException.class);
     }
+  }
+
+  @Test
+  void shouldKeepUnsyncedBytesAndHolesWhenItDropsTheCache() throws IOException {
+    // given
+    Path path = directory.resolve("a.log");
+    try (DiskFile file = disk.open(path, true)) {
+      for (int extent = 0; extent < 100; extent++) {
+        file.write(bytes("x"), extent * 16_384L);
+      }
+    }
+    byte[] written = Files.readAllBytes(path);
+
+    // when
+    Optional<IOException> failure = disk.dropCache(path);
+
+    // then
+    assertThat(failure).isEmpty();
+    assertThat(path).hasBinaryContent(written);
   }
 
   @Test

@@ -52,10 +52,16 @@ final class PoweredNodes implements AutoCloseable {
       run("mount", "-t", "tmpfs", "-o", "size=450m", "none", pool.toString());
       pools.add(pool);
       run("truncate", "-s", "400M", image(node));
-      run("mkfs." + fileSystem, "-q", image(node));
+      run(
+          "mkfs." + fileSystem,
+          "-q",
+          "-b",
+          fileSystem.equals("xfs") ? "size=4096" : "4096",
+          image(node));
       run("fallocate", "-l", "400M", image(node)); // The file system's own journal must not fail.
       run("mount", "-o", "loop", image(node), plan.data(node).toString());
       mounted.add(node);
+      run("fstrim", plan.data(node).toString());
       Files.deleteIfExists(plan.data(node).resolve("lost+found"));
     }
   }
@@ -190,6 +196,8 @@ final class PoweredNodes implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    running.forEach(
+        (node, process) -> System.out.println("node " + node + ":\n" + process.output()));
     kill(List.copyOf(running.keySet()));
     for (int node : List.copyOf(mounted)) {
       unmount(node);

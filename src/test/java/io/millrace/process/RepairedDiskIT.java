@@ -109,11 +109,13 @@ class RepairedDiskIT {
     nodes.launch(node);
     nodes.process(node).awaitReady();
     Await.until(
-        "all replicas are in sync",
         () -> {
           JsonObject cluster = plan.http(node).get("/v1/cluster");
-          return cluster.getInteger("underReplicatedPartitionCount") == 0
-              && cluster.getInteger("offlinePartitionCount") == 0;
+          int lacking =
+              cluster.getInteger("underReplicatedPartitionCount")
+                  + cluster.getInteger("offlinePartitionCount");
+          Await.require(lacking == 0, lacking + " partitions lack replicas");
+          return cluster;
         });
   }
 
