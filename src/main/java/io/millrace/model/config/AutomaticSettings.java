@@ -12,13 +12,14 @@ import java.util.TreeSet;
  * Such a value is never pruned, and may yield where a user's would not. Whoever sets it takes it
  * over, and an unmarked value is the user's.
  */
-public enum AutomaticSettings {
-  OF_TOPICS(TopicSettings.AUTOMATIC),
-  OF_QUEUES(OwnShareSettings.AUTOMATIC);
+public final class AutomaticSettings {
+  public static final AutomaticSettings OF_TOPICS = new AutomaticSettings(TopicSettings.AUTOMATIC);
+  public static final AutomaticSettings OF_QUEUES =
+      new AutomaticSettings(OwnShareSettings.AUTOMATIC);
 
   private final Setting<List<String>> mark;
 
-  AutomaticSettings(Setting<List<String>> mark) {
+  private AutomaticSettings(Setting<List<String>> mark) {
     this.mark = mark;
   }
 
