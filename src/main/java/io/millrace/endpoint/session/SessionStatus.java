@@ -24,6 +24,7 @@ public final class SessionStatus {
 
   private final StreamSession session;
   private boolean wantsStatus;
+  private boolean wantsAutomaticSettings;
   private boolean carriesRecords;
   private boolean learnsNodes;
   private boolean isToldIsolated;
@@ -36,6 +37,7 @@ public final class SessionStatus {
   /** Warns a client with these features before it authenticates. */
   public void onHello(List<String> features) {
     wantsStatus = features.contains(Features.NODE_STATUS);
+    wantsAutomaticSettings = features.contains(Features.AUTOMATIC_SETTINGS);
     carriesRecords = features.contains(Features.MOVES) || features.contains(Features.ROUTE);
     learnsNodes = features.contains(Features.NODES);
     if (wantsStatus) {
@@ -83,5 +85,10 @@ public final class SessionStatus {
       isToldIsolated = isIsolated;
       session.send(new NodeStatus(!isIsolated));
     }
+  }
+
+  /** Whether topics are described with automatic.settings, which the apply of 0.11.0 refuses. */
+  public boolean wantsAutomaticSettings() {
+    return wantsAutomaticSettings;
   }
 }

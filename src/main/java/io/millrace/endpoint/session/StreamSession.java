@@ -76,7 +76,6 @@ public final class StreamSession implements FrameHandler {
   private @Nullable UrlOptions urlOptions;
   private boolean takesLateWrites;
   private boolean wantsEmptyRecords;
-  private boolean wantsAutomaticSettings;
   private boolean hasLeft;
 
   StreamSession(
@@ -261,11 +260,6 @@ public final class StreamSession implements FrameHandler {
     return wantsEmptyRecords;
   }
 
-  /** Whether topics are described with automatic.settings, which the apply of 0.11.0 refuses. */
-  public boolean wantsAutomaticSettings() {
-    return wantsAutomaticSettings;
-  }
-
   /** Completes the handshake. */
   public void toOpen(String clientId, List<String> features) {
     this.clientId = clientId;
@@ -274,7 +268,6 @@ public final class StreamSession implements FrameHandler {
     transport.setKnown();
     liveness.onHello(features.contains(Features.HEARTBEAT));
     wantsEmptyRecords = features.contains(Features.EMPTY_RECORDS);
-    wantsAutomaticSettings = features.contains(Features.AUTOMATIC_SETTINGS);
     if (features.contains(Features.UNCOMMITTED)) {
       isolation = Isolation.UNCOMMITTED;
     }

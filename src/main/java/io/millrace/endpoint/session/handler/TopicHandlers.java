@@ -224,7 +224,7 @@ final class TopicHandlers {
     } else {
       message.getTopics().forEach(name -> topics.add(DescribedTopics.named(name, access)));
     }
-    if (!session.wantsAutomaticSettings()) {
+    if (!session.status.wantsAutomaticSettings()) {
       topics.replaceAll(DescribedTopics::withoutMark);
     }
     session.send(
