@@ -10,10 +10,13 @@ import io.millrace.model.memory.MemoryPlan;
 import io.millrace.model.system.IpAddresses;
 import io.millrace.model.system.OpenFiles;
 import java.net.InetAddress;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits on the open connections of this node, in total and per client address; shared by all
@@ -22,6 +25,9 @@ import java.util.function.Supplier;
  *
  * <p>Kafka has no limit per address by default, and all clients behind a load balancer share one.
  * So the default of that limit exempts Kafka connections that have authenticated or need not.
+ *
+ * <p>A full node can still be watched and repaired: each {@link Reserve} has a few connections
+ * beyond these limits.
  *
  * <p>Invariant: {@code 0 <= unknown <= open <= max.connections}, and per address no more than its
  * limit.
@@ -35,6 +41,18 @@ public final class ConnectionLimits {
   /** The prefix of the peer under which the routes of an address are counted. */
   private static final String ROUTES_OF = "routes of ";
 
+  /** The number of connections in each reserve. */
+  static final int RESERVED = 16;
+
+  /** The purposes with connections of their own, which do not take those of one another. */
+  public enum Reserve {
+    PROBES,
+    METRICS,
+    HTTP_ADMINISTRATION,
+    COMMANDS
+  }
+
+  private final Map<Reserve, Integer> reserved = new EnumMap<>(Reserve.class);
   private final Supplier<SettingValues> settings;
   private final OpenFiles files;
   private final IntSupplier replicas;
@@ -155,6 +173,25 @@ public final class ConnectionLimits {
     return openHttp(NO_CLIENT);
   }
 
+  /**
+   * Registers a connection that the limits have refused. The caller serves nothing but the
+   * reserve's purpose on it.
+   *
+   * @return empty if that reserve is used up too
+   */
+  public synchronized Optional<Slot> openReserved(Reserve reserve, StreamException refusal) {
+    if (reserved.getOrDefault(reserve, 0) >= RESERVED) {
+      return Optional.empty();
+    }
+    reserved.merge(reserve, 1, Integer::sum);
+    files.addConnections(1);
+    Slot slot = new Slot(NO_CLIENT, false);
+    slot.reservation = new Reservation(reserve, refusal);
+    return Optional.of(slot);
+  }
+
+  private record Reservation(Reserve reserve, StreamException refusal) {}
+
   private void applySettings() {
     SettingValues now = settings.get();
     if (!now.given().equals(applied.given())) {
@@ -254,10 +291,23 @@ public final class ConnectionLimits {
     private boolean closed;
     private boolean known;
     private long identityBytes;
+    private @Nullable Reservation reservation;
 
     private Slot(String peer, boolean isKafka) {
       this.peer = peer;
       this.isKafka = isKafka;
+    }
+
+    /** The reason why the limits have refused it; empty unless it is in a reserve. */
+    public Optional<StreamException> refusal() {
+      return Optional.ofNullable(reservation).map(Reservation::refusal);
+    }
+
+    /** Whether {@link #setKnown} was called. */
+    public boolean isKnown() {
+      synchronized (ConnectionLimits.this) {
+        return known;
+      }
     }
 
     private void exempt() {
@@ -327,7 +377,7 @@ public final class ConnectionLimits {
       synchronized (ConnectionLimits.this) {
         if (!closed && !known) {
           known = true;
-          unknown--;
+          unknown -= reservation == null ? 1 : 0;
           exempt();
         }
       }
@@ -340,7 +390,12 @@ public final class ConnectionLimits {
         if (!closed) {
           countIdentity(0);
           closed = true;
-          ConnectionLimits.this.close(peer, known, isExempt);
+          if (reservation == null) {
+            ConnectionLimits.this.close(peer, known, isExempt);
+          } else {
+            reserved.merge(reservation.reserve(), -1, Integer::sum);
+            files.addConnections(-1);
+          }
         }
       }
     }

@@ -162,6 +162,9 @@ public abstract class FrameListener extends ListenerVerticle {
           incomingRequests.remove(decoder);
           handler.onClosed();
           if (slot != null) {
+            if (!slot.isKnown()) {
+              slot.refusal().ifPresent(why -> onRefused(peer, String.valueOf(why.getMessage())));
+            }
             slot.close();
           }
         };

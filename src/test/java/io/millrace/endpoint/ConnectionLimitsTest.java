@@ -3,6 +3,7 @@ package io.millrace.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.endpoint.ConnectionLimits.Reserve;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
@@ -74,6 +75,26 @@ class ConnectionLimitsTest {
 
     // when // then
     assertThatThrownBy(() -> limits.open("10.0.0.3")).hasMessageContaining("(max.connections)");
+  }
+
+  @Test
+  void shouldLimitEachReserveApart() {
+    // given
+    ConnectionLimits limits = limits("1", "1", "");
+    StreamException full = new StreamException(ErrorCode.THROTTLED, "full");
+    var commands =
+        Stream.generate(() -> limits.openReserved(Reserve.COMMANDS, full).orElseThrow())
+            .limit(ConnectionLimits.RESERVED)
+            .toList();
+
+    // when // then
+    assertThat(limits.openReserved(Reserve.COMMANDS, full)).isEmpty();
+    assertThat(limits.openReserved(Reserve.PROBES, full)).isPresent();
+    commands.getFirst().setKnown();
+    commands.getFirst().close();
+    assertThat(limits.openReserved(Reserve.COMMANDS, full)).isPresent();
+    limits.open("10.0.0.1");
+    assertThat(limits.openNow()).isOne();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.millrace.endpoint.http;
 import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.AcceptPace;
 import io.millrace.endpoint.ConnectionLimits;
+import io.millrace.endpoint.ConnectionLimits.Reserve;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.OutgoingMemory;
@@ -22,6 +23,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -30,6 +32,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * The open HTTP connections of one event loop, counted against the node's limits. A connection is
  * closed if its first request, or the body of any request, does not arrive in time. Where clients
  * must log in, one that has not done so in the time of a handshake is closed between two requests.
- * One sweep per second checks them all, so no request costs a timer.
+ * A connection beyond the limits serves one request, if a reserve is meant for that. One sweep per
+ * second checks them all, so no request costs a timer.
  *
  * <p>Threading: one event loop; the count is read on any thread.
  */
@@ -139,6 +143,10 @@ final class HttpConnections implements AutoCloseable {
       refuse(connection, address, e);
       return;
     }
+    register(connection, slot, isProxied);
+  }
+
+  private Entry register(HttpConnection connection, ConnectionLimits.Slot slot, boolean isProxied) {
     Channel channel = channel(connection);
     var _ = OutboundLimit.of(channel, memory, outstandingBytes);
     Entry entry =
@@ -149,6 +157,39 @@ final class HttpConnections implements AutoCloseable {
     // The channel's future, because an upgrade to WebSocket disables the connection's own close
     // handler.
     channel.closeFuture().addListener(closed -> remove(channel));
+    return entry;
+  }
+
+  /** Moves a refused connection into the reserve for its request; null if there is none. */
+  private @Nullable Entry reserve(HttpServerRequest request) {
+    HttpConnection connection = request.connection();
+    ConnectionLimits.Slot slot =
+        refusals
+            .reason(connection)
+            .filter(reason -> reason.code() != ErrorCode.QUOTA_EXCEEDED)
+            .flatMap(reason -> reserveFor(request).flatMap(r -> limits.openReserved(r, reason)))
+            .orElse(null);
+    if (slot == null) {
+      return null;
+    }
+    refusals.remove(connection);
+    request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+    return register(connection, slot, false);
+  }
+
+  /** {@code /health/accepting} has none, since its refusal is the right answer. */
+  private static Optional<Reserve> reserveFor(HttpServerRequest request) {
+    String path = String.valueOf(request.path());
+    if (StreamOpenings.wantsWebSocket(request) || path.contains("..") || path.contains("%")) {
+      return Optional.empty(); // The router may take such a path for that of a stream.
+    } else if (path.startsWith("/health/") && !path.startsWith("/health/accepting")) {
+      return Optional.of(Reserve.PROBES);
+    } else if (path.equals("/metrics")) {
+      return Optional.of(Reserve.METRICS);
+    }
+    return path.equals("/v1/problems") || (path + "/").startsWith("/v1/cluster/")
+        ? Optional.of(Reserve.HTTP_ADMINISTRATION)
+        : Optional.empty();
   }
 
   private void requireQuota(String address) {
@@ -206,8 +247,15 @@ final class HttpConnections implements AutoCloseable {
     }
     Entry entry = entries.get(channel(request.connection()));
     if (entry == null) {
-      return !refusals.answer(request, time.monotonicNanos());
+      entry = reserve(request);
+    } else if (entry.slot.refusal().isPresent()) {
+      HttpErrors.refuse(request, entry.slot.refusal().get());
+      return false;
     }
+    return entry == null ? !refusals.answer(request, time.monotonicNanos()) : begin(request, entry);
+  }
+
+  private boolean begin(HttpServerRequest request, Entry entry) {
     if (entry.isProxied && !admit(request, entry)) {
       return false;
     }
@@ -292,7 +340,7 @@ final class HttpConnections implements AutoCloseable {
     long now = time.monotonicNanos();
     refusals.sweep(now);
     List<HttpConnection> late = new ArrayList<>();
-    List<HttpConnection> anonymous = new ArrayList<>();
+    List<HttpConnection> unwanted = new ArrayList<>();
     swept.forEach(
         (channel, entry) -> {
           HttpConnection connection = entry.connection;
@@ -302,6 +350,8 @@ final class HttpConnections implements AutoCloseable {
             entry.connection = null;
           } else if (entry.waitedFor && now - entry.deadlineNanos > 0) {
             late.add(connection);
+          } else if (entry.slot.refusal().isPresent() && isIdle(channel, entry)) {
+            unwanted.add(connection);
           } else if (entry.isProxied) {
             // The proxy keeps it for its next client. An upgrade has no response.
             if (entry.response != null && entry.response.ended()) {
@@ -311,13 +361,13 @@ final class HttpConnections implements AutoCloseable {
               && !entry.loggedIn
               && now - entry.loginDeadlineNanos > 0
               && isIdle(channel, entry)) {
-            anonymous.add(connection);
+            unwanted.add(connection);
           }
         });
     swept.values().removeIf(entry -> entry.connection == null);
     timedOut.add(late.size());
     late.forEach(HttpConnection::close);
-    anonymous.forEach(HttpConnection::close);
+    unwanted.forEach(HttpConnection::close);
   }
 
   private static boolean isUpgraded(Channel channel) {

@@ -3,16 +3,18 @@ package io.millrace.endpoint.http;
 import io.millrace.model.StreamException;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The connections beyond the connection limit. The reason is sent in the answer to the first
  * request, whose form the client understands, and the connection is closed soon after. Only a fixed
- * number can wait for that at a time; the others are closed at once, so that refused clients do not
- * use up the open files.
+ * number can wait for that at a time; a further one closes the oldest, so that refused clients
+ * neither use up the open files nor keep a probe from sending its request.
  *
  * <p>Threading: one event loop.
  */
@@ -31,14 +33,18 @@ final class RefusedConnections {
     }
   }
 
-  private final Map<HttpConnection, Refusal> waiting = new HashMap<>();
+  private final SequencedMap<HttpConnection, Refusal> waiting = new LinkedHashMap<>();
 
   void add(HttpConnection connection, StreamException reason, long nowNanos) {
     if (waiting.size() >= MAX_WAITING) {
-      connection.close();
-    } else {
-      waiting.put(connection, new Refusal(reason, nowNanos + REQUEST_TIMEOUT_NANOS));
+      waiting.pollFirstEntry().getKey().close();
     }
+    waiting.put(connection, new Refusal(reason, nowNanos + REQUEST_TIMEOUT_NANOS));
+  }
+
+  /** The reason why a connection is refused; empty if it is not. */
+  Optional<StreamException> reason(HttpConnection connection) {
+    return Optional.ofNullable(waiting.get(connection)).map(refusal -> refusal.reason);
   }
 
   /** Answers a request of a refused connection; false if the connection is not refused. */

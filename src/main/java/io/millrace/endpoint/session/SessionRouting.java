@@ -4,11 +4,15 @@ import io.millrace.bus.report.ClientReport;
 import io.millrace.diagnosis.SplitRisk;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.StreamSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
@@ -30,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -92,8 +97,29 @@ public final class SessionRouting {
   }
 
   ConnectionLimits.Slot register(ConnectionLimits limits, String peer) {
-    slot = limits.open(peer);
+    try {
+      slot = limits.open(peer);
+    } catch (StreamException e) {
+      if (e.code() != ErrorCode.THROTTLED) {
+        throw e;
+      }
+      // Only its hello will tell whether this is the command of an administrator.
+      slot = limits.openReserved(ConnectionLimits.Reserve.COMMANDS, e).orElseThrow(() -> e);
+    }
     return slot;
+  }
+
+  /** The error for all clients but an administrator's commands; empty if the node had room. */
+  public Optional<StreamException> refusalOfOthers() {
+    return slot == null ? Optional.empty() : slot.refusal();
+  }
+
+  /** Whether the client, as it has logged in by now, may look at the cluster. */
+  public boolean mayDescribeCluster() {
+    return session
+        .access
+        .with(Needs.to(Operation.DESCRIBE, ResourceType.CLUSTER), "Hello")
+        .allows(Operation.DESCRIBE, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME);
   }
 
   boolean isTcp() {

@@ -15,10 +15,16 @@ import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Welcome;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The handlers of messages about the connection itself. */
 final class ConnectionHandlers {
+  /** The client ids of the command line. An application would keep its connection for days. */
+  private static final Set<String> COMMAND_IDS = Set.of("millrace-cli", "millrace-apply");
+
   private static final int OLDEST = 1;
   private static final int NEWEST = 1;
 
@@ -114,6 +120,9 @@ final class ConnectionHandlers {
       session.close(CloseCode.UNSUPPORTED_VERSION, text);
       return;
     }
+    if (refusedAsFull(session, () -> isCommand(message))) {
+      return;
+    }
     session.status.onHello(message.getFeatures());
     if (message.getFeatures().contains(Features.AUTH)) {
       session.toAuthenticating(() -> welcome(session, message, version));
@@ -127,7 +136,23 @@ final class ConnectionHandlers {
     }
   }
 
+  private static boolean isCommand(Hello message) {
+    return COMMAND_IDS.contains(message.getClientId())
+        && !message.getFeatures().contains(Features.ROUTE);
+  }
+
+  /** Closes a connection of the reserve for commands unless it may use that; true if it did. */
+  private static boolean refusedAsFull(StreamSession session, BooleanSupplier mayUseReserve) {
+    Optional<StreamException> refusal =
+        session.routing.refusalOfOthers().filter(_ -> !mayUseReserve.getAsBoolean());
+    refusal.ifPresent(session::onMalformed);
+    return refusal.isPresent();
+  }
+
   private static void welcome(StreamSession session, Hello message, int version) {
+    if (refusedAsFull(session, session.routing::mayDescribeCluster)) {
+      return;
+    }
     if (!session.routing.admit(message.getFeatures())) {
       session.onMalformed(
           new StreamException(
