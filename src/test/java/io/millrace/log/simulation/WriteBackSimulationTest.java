@@ -95,7 +95,7 @@ final class WriteBackSimulationTest {
         each.acknowledged = read.size();
       }
       data.markRunning();
-      data.useJournal(32 << 10, random.nextLong(), machine);
+      data.useJournal((32 << 10) << random.nextInt(3), random.nextLong(), machine);
     }
 
     private void stop() throws IOException {
@@ -109,9 +109,9 @@ final class WriteBackSimulationTest {
       for (int step = 0; step < steps; step++) {
         Replica one = replicas.get(random.nextInt(replicas.size()));
         try {
-          switch (random.nextInt(8)) {
+          switch (random.nextInt(12)) {
             case 0 -> data.purge(entry -> false);
-            case 1, 2 -> one.log.closeIdleFiles();
+            case 1, 2, 3, 4 -> one.log.closeIdleFiles();
             default -> write(one);
           }
         } catch (IOException e) {
@@ -126,7 +126,7 @@ final class WriteBackSimulationTest {
       if (one.log.damage().isPresent()) {
         return;
       }
-      String value = "%0200d".formatted(values++);
+      String value = values++ + "x".repeat(200 + random.nextInt(900));
       one.written.add(value);
       one.log.append(Batches.of(SimulatedMachine.NOW_MS, value), 0);
       try {
