@@ -47,6 +47,10 @@ public final class Liveness {
   private boolean awaitsAnswer;
   private long askedNanos;
   private long unsentBytes;
+
+  /** Whether bytes have waited for the socket at the last two sweeps. */
+  private boolean hasBacklog;
+
   private long sessionTimeoutNanos;
   private long intervals;
   private int spared;
@@ -88,7 +92,10 @@ public final class Liveness {
         timeoutMs == 0
             ? 0
             : Math.max(limits.pingTimeoutNanos(), TimeUnit.MILLISECONDS.toNanos(timeoutMs));
-    awaitsAnswer &= timeoutMs > 0 && unsent >= unsentBytes;
+    // A message that was written just before one sweep leaves also if the client is gone.
+    boolean hasProgressed = unsent < unsentBytes && (unsent > 0 || hasBacklog);
+    awaitsAnswer &= timeoutMs > 0 && !hasProgressed;
+    hasBacklog = unsent > 0 && unsentBytes > 0;
     unsentBytes = unsent;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.config.BrokerSettings;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -64,5 +65,25 @@ final class LivenessTest {
     // then
     assertThat(pings).isEqualTo(expectedPings);
     assertThat(checks).isEqualTo(expectedChecks);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 29, 0, true", "900, 900, 0, false", "0, 900, 400, false"})
+  void shouldTakeOnlyAShrinkingBacklogForAMembersAnswer(
+      long first, long second, long third, boolean expires) {
+    // given: a ping without an answer
+    Liveness liveness = new Liveness(SessionLimits.of(BrokerSettings.of(Map.of())), 0, 0);
+    liveness.onHello(false);
+    liveness.onMemberSwept(45_000, 0);
+    assertThat(liveness.check(TimeUnit.SECONDS.toNanos(3), false, false, 1))
+        .isEqualTo(Liveness.Action.PING);
+
+    // when
+    for (long unsentBytes : new long[] {first, second, third}) {
+      liveness.onMemberSwept(45_000, unsentBytes);
+    }
+
+    // then
+    assertThat(liveness.hasSessionExpired(TimeUnit.SECONDS.toNanos(49))).isEqualTo(expires);
   }
 }
