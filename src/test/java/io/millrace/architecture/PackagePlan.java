@@ -523,7 +523,7 @@ final class PackagePlan {
               .using(VERTX, KAFKA_CLIENTS),
           row("metrics", "the Micrometer adapter of the metrics port")
               .importing("model")
-              .using(MICROMETER),
+              .using(MICROMETER, VERTX_CORE),
           row("client", "the Java client")
               .importing("net", "protocol.stream.*", "record", "schema.format", "model.*")
               .using(AVRO, JSON_BINDING, VERTX_CORE, KAFKA_COMMON),

@@ -13,6 +13,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.StreamSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
@@ -202,6 +203,14 @@ public final class SessionRouting {
   public void onWriteIfEndOffset(TopicImage topic, List<PlainRecord> records) {
     boolean areNamed = records.stream().allMatch(record -> record.getPartition() != null);
     onUnfencedWrite(topic, areNamed ? SplitRisk.NAMED_END_OFFSET : SplitRisk.END_OFFSET);
+  }
+
+  /** The same for a write with a message id. A window that a user has set forbids a split. */
+  public void onWriteWithId(TopicImage topic, List<PlainRecord> records) {
+    if (AutomaticIdWindow.isIn(topic.settings())
+        && records.stream().anyMatch(record -> record.getPartition() == null)) {
+      onUnfencedWrite(topic, SplitRisk.MESSAGE_IDS);
+    }
   }
 
   /** The effects of a topic's split on this session as its reader. */

@@ -1,6 +1,5 @@
 package io.millrace.endpoint.session.write;
 
-import io.millrace.diagnosis.SplitRisk;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
@@ -68,11 +67,7 @@ public final class MessageIdWrites {
       int ids = Math.min(records.size(), topic.partitions().size());
       producers.messageIds().take(share, ids, loop.nowNanos());
     }
-    // A given window forbids a split, and a record that names its partition stays there.
-    if (AutomaticIdWindow.isIn(topic.settings())
-        && records.stream().anyMatch(record -> record.getPartition() == null)) {
-      session.routing.onUnfencedWrite(topic, SplitRisk.MESSAGE_IDS);
-    }
+    session.routing.onWriteWithId(topic, records);
     records.forEach(MessageIdWrites::removeCopiedStamps);
     if (message.getIfKeyOffset() != null || message.getIfEndOffset() != null) {
       new ConditionalRequest(session, producers, conditional(message), access).begin(frame, id);
