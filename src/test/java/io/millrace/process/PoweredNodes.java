@@ -70,8 +70,9 @@ final class PoweredNodes implements AutoCloseable {
   Closeable exhaustPool(int node) throws IOException {
     run("fstrim", plan.data(node).toString());
     Path filler = pool(node).resolve("filler");
-    long freeBytes = Files.getFileStore(pool(node)).getUsableSpace();
-    run("fallocate", "-l", String.valueOf(freeBytes), filler.toString());
+    assertThat(succeeds("dd", "if=/dev/zero", "of=" + filler, "bs=1M"))
+        .as("the pool has an end")
+        .isFalse();
     return () -> Files.delete(filler);
   }
 
