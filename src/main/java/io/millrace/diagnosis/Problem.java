@@ -216,6 +216,7 @@ public record Problem(
               || this == UNCONFIRMED_RECORDS
               || this == NO_BACKUP
               || this == UNRESTORED_BACKUP
+              || this == DATA_IN_MEMORY
               || this == DISK_SLOW
               || this == SETTINGS_DIFFER
               || this == ADVERTISED_ADDRESS

@@ -18,6 +18,6 @@ class VolatileVolumeTest {
     // then
     assertThat(problems)
         .map(problem -> problem.kind().level() + " " + problem.id())
-        .isEqualTo(isReported ? List.of("warn data-in-memory:node 2") : List.of());
+        .isEqualTo(isReported ? List.of("note data-in-memory:node 2") : List.of());
   }
 }
