@@ -270,7 +270,7 @@ public final class Generations implements Closeable {
   }
 
   /** Erases the entries that have been void for a minute. */
-  public synchronized void eraseVoidEntries() throws IOException {
+  public void eraseVoidEntries() throws IOException {
     for (int file = 0; file < voided.size(); file++) {
       if (voided.get(file).isDue(time.monotonicNanos())) {
         erase(file);
@@ -278,7 +278,7 @@ public final class Generations implements Closeable {
     }
   }
 
-  private void erase(int number) throws IOException {
+  private synchronized void erase(int number) throws IOException {
     VoidEntries entries = voided.get(number);
     Optional<Generation> user = live.stream().filter(one -> (one.number() & 1) == number).findAny();
     if (entries.isLarge() && status.state() != State.STOPPED && user.isPresent()) {
