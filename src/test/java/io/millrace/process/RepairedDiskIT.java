@@ -72,7 +72,12 @@ class RepairedDiskIT {
   private void failBehindTheWriteAheadLog(int node) throws Exception {
     write(5);
     assertThat(nodes.writeBack(node)).isTrue();
-    write(100);
+    JsonArray newBlocks = new JsonArray();
+    for (int partition = 0; partition < Payments.PARTITIONS; partition++) {
+      newBlocks.add(JsonObject.of("partition", partition, "value", "x".repeat(20_000)));
+    }
+    Await.until(() -> plan.http(1).post("/v1/topics/payments/records", newBlocks));
+    write(2);
     try (Closeable _ = nodes.exhaustPool(node)) {
       assertThat(nodes.writeBack(node)).as("the write-back succeeds").isFalse();
     }
