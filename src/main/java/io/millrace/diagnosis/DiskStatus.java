@@ -84,9 +84,10 @@ public record DiskStatus(
             : "Node %s cannot use its replicas of %s partitions.".formatted(node, offline.size()),
         "Their log cannot be opened, or a write failed: %s.".formatted(reasons.get(first)),
         evidence,
-        "If the node is out of disk space or file descriptors, free some: the replica recovers"
-            + " automatically. Otherwise repair the disk or fix the cause above, then restart the"
-            + " node, which continues with the data it has. Do not delete anything, because this"
+        "If the cause above is not an fsync, and the node is out of disk space or file descriptors,"
+            + " free some: the replica recovers automatically. Otherwise repair the disk or fix that"
+            + " cause, then restart the node, which continues with the data it has. If its file"
+            + " system has become read-only, reboot instead. Do not delete anything, because this"
             + " may be the last copy. 'millrace log export' prints the readable records of a"
             + " partition's directory.",
         "millrace cluster nodes",

@@ -5,6 +5,7 @@ import io.millrace.model.StreamException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
@@ -27,6 +28,11 @@ public final class UnusableDirectory {
       return "access to "
           + denied.getFile()
           + " is denied; the user that runs the server must be able to read and write it";
+    }
+    if (cause instanceof FileSystemException refused
+        && "Read-only file system".equals(refused.getReason())) {
+      return cause.getMessage()
+          + "; mount its volume for writing, or after a disk error, repair the disk and reboot";
     }
     return String.valueOf(cause.getMessage());
   }
