@@ -116,8 +116,9 @@ final class SplitFeaturesTest {
           row("records that name their partition", WARNS).causes(SplitRisk.NAMED_PARTITIONS),
           row("forwarders that keep `partition`", WARNS).causes(SplitRisk.FORWARDER),
           row("`ifEndOffset` with a partition", WARNS).causes(SplitRisk.NAMED_END_OFFSET),
-          row("message ids with the automatic window", WARNS)
-              .settings("message.id.window.automatic=true"),
+          row("message ids with the automatic window", NEEDS_FORCE)
+              .settings("message.id.window.automatic=true")
+              .causes(SplitRisk.MESSAGE_IDS),
           row("`ifEndOffset` without a partition", NEEDS_FORCE).causes(SplitRisk.END_OFFSET),
           row("readers of chosen partitions", NEEDS_FORCE).causes(SplitRisk.CHOSEN_PARTITIONS),
           row("Java producers with a custom partitioner or `acks=0`", NEEDS_FORCE)
@@ -204,7 +205,8 @@ final class SplitFeaturesTest {
       // when // then
       assertThat(SplitObstacle.of(topic, topic.settings()).stream().map(Object.class::cast))
           .as(setting)
-          .containsExactlyElementsOf(row.causes());
+          .containsExactlyElementsOf(
+              row.causes().stream().filter(SplitObstacle.class::isInstance).toList());
     }
   }
 

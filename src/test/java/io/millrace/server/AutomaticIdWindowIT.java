@@ -115,7 +115,9 @@ final class AutomaticIdWindowIT {
     for (int parents = 1; parents <= 4; parents *= 2) {
       int wanted = requests.get() + 9;
       Await.until("further writes", () -> requests.get() >= wanted || writing.isDone());
-      nodes.http(1).post("/v1/topics/orders/split", JsonObject.of("fromPartitions", parents));
+      nodes
+          .http(1)
+          .post("/v1/topics/orders/split", JsonObject.of("fromPartitions", parents, "force", true));
     }
     stops.set(true);
     List<Integer> counts = writing.get();

@@ -27,9 +27,10 @@ final class ReaderVisit {
       throws IOException {
     ReaderVisit visit = new ReaderVisit();
     String path = "/v1/queues/" + queue;
-    JsonObject wish =
-        JsonObject.of(
-            "topics", topics, "maxRecords", 100, "waitMs", 0, "fromEarliest", fromEarliest);
+    JsonObject wish = JsonObject.of("topics", topics, "maxRecords", 100, "waitMs", 0);
+    if (fromEarliest) {
+      wish.put("fromEarliest", true); // False would mean the end, and not the default.
+    }
     HttpResponse<String> first = http.send("POST", path + "/take", wish);
     if (first.statusCode() == 404) {
       visit.refusal = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
