@@ -115,8 +115,8 @@ class PowerCutIT {
       nodes.start(Path.of(RELEASED_JAR));
       Payments payments =
           Await.until(() -> new Payments(plan, "payments", JsonObject.of("flush.mode", "ack")));
-      // It creates the write-ahead log during the first of these.
-      for (int writes = 0; writes < 50; writes++) {
+      // It creates the write-ahead log during the first of these. The others outgrow a block.
+      for (int writes = 0; writes < 120; writes++) {
         payments.write();
       }
 
