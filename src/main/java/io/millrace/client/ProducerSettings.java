@@ -13,6 +13,8 @@ public final class ProducerSettings {
   /** How many batches of a producer a broker remembers in each partition. */
   static final int MAX_IDEMPOTENT_IN_FLIGHT = 5;
 
+  private static final int BUFFERS_PER_HEAP = 4;
+
   public static final Setting<String> ACKS =
       Setting.text("acks", "all")
           .doc(
@@ -35,7 +37,8 @@ public final class ProducerSettings {
           .doc("The compression codec for batches.");
   public static final Setting<Long> BUFFER_MEMORY =
       Setting.longInteger("buffer.memory", 33_554_432L, 1_024, Long.MAX_VALUE)
-          .doc("Bytes of records that may wait to be sent or acknowledged.");
+          .doc(
+              "Bytes of records that may wait to be sent or acknowledged. Unless this is set, it is at most a quarter of the heap.");
   public static final Setting<Integer> MAX_BLOCK_MS =
       Setting.integer("max.block.ms", 60_000, 0, Integer.MAX_VALUE)
           .doc(
@@ -100,7 +103,12 @@ public final class ProducerSettings {
    *     that contradict each other
    */
   public static SettingValues of(Map<String, String> given) {
-    SettingValues values = ClientSettings.checked(KafkaCounterparts.parse(ALL, given));
+    return of(given, Runtime.getRuntime().maxMemory());
+  }
+
+  static SettingValues of(Map<String, String> given, long heapBytes) {
+    SettingValues values =
+        fitted(ClientSettings.checked(KafkaCounterparts.parse(ALL, given)), heapBytes);
     ClientSettings.requireOrdered(values, RETRY_BACKOFF_MS, RETRY_BACKOFF_MAX_MS);
     acks(values);
     if (given.containsKey(ENABLE_IDEMPOTENCE.name()) && values.get(ENABLE_IDEMPOTENCE)) {
@@ -128,6 +136,14 @@ public final class ProducerSettings {
               + oneBatch);
     }
     return values;
+  }
+
+  /** The settings with a default buffer that leaves room for the futures of its records. */
+  private static SettingValues fitted(SettingValues values, long heapBytes) {
+    long shareBytes = heapBytes / BUFFERS_PER_HEAP;
+    return values.isGiven(BUFFER_MEMORY) || values.get(BUFFER_MEMORY) <= shareBytes
+        ? values
+        : values.with(Map.of(BUFFER_MEMORY.name(), String.valueOf(shareBytes)));
   }
 
   static Acks acks(SettingValues values) {

@@ -79,4 +79,18 @@ class ProducerSettingsTest {
     assertThatThrownBy(() -> Partitioners.named("java.lang.String"))
         .hasMessageContaining("partitioner.class is 'java.lang.String', expected default");
   }
+
+  @ParameterizedTest
+  @CsvSource({"client.id,64,16", "client.id,128,32", "client.id,4096,32", "buffer.memory,64,48"})
+  void shouldFitOnlyTheDefaultBufferToTheHeap(String setting, long heapMib, long bufferMib) {
+    // given
+    Map<String, String> given = Map.of(setting, String.valueOf(48 << 20));
+
+    // when
+    long bufferBytes =
+        ProducerSettings.of(given, heapMib << 20).get(ProducerSettings.BUFFER_MEMORY);
+
+    // then
+    assertThat(bufferBytes).isEqualTo(bufferMib << 20);
+  }
 }
