@@ -79,11 +79,13 @@ public final class Admin {
   /** The timestamp that means the first record of a partition. */
   public static final long EARLIEST = -2;
 
+  private final EventLoop loop;
   private final AdminRequests requests;
   private final AdminGroupRequests groups;
   private final AdminAccessRequests access;
 
   Admin(SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
+    this.loop = loop;
     this.requests = new AdminRequests(settings, loop, opener, random);
     this.groups = new AdminGroupRequests(requests);
     this.access = new AdminAccessRequests(requests);
@@ -567,5 +569,9 @@ public final class Admin {
   /** Closes the connection; requests that are not answered fail with CLOSED. */
   public Future<Void> close() {
     return requests.close();
+  }
+
+  EventLoop loop() {
+    return loop;
   }
 }

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 final class AsyncCommits {
   private static final Logger LOG = LoggerFactory.getLogger(LoggerNames.BLOCKING_CONSUMER);
 
+  private final EventLoop loop;
   private CompletableFuture<?> allAnswered = CompletableFuture.completedFuture(true);
   private @Nullable Started last;
 
@@ -28,6 +29,10 @@ final class AsyncCommits {
   private record Started(
       Request request, CompletableFuture<Map<TopicPartition, CommittedOffset>> result) {}
 
+  AsyncCommits(EventLoop loop) {
+    this.loop = loop;
+  }
+
   /**
    * Starts a commit, unless it repeats the last one and that is unanswered. A loop that commits
    * after each empty poll would otherwise fill {@code max.queued.requests} in an outage.
@@ -35,7 +40,7 @@ final class AsyncCommits {
   CompletableFuture<Map<TopicPartition, CommittedOffset>> start(
       Request request, Supplier<Future<Map<TopicPartition, CommittedOffset>>> commit) {
     if (last == null || last.result().isDone() || !last.request().equals(request)) {
-      CompletableFuture<Map<TopicPartition, CommittedOffset>> result = new CompletableFuture<>();
+      CompletableFuture<Map<TopicPartition, CommittedOffset>> result = new LoopFuture<>(loop);
       allAnswered = CompletableFuture.allOf(allAnswered, result).handle((done, failure) -> true);
       last = new Started(request, result);
       commit

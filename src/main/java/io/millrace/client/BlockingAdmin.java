@@ -48,6 +48,7 @@ public final class BlockingAdmin implements AutoCloseable {
   }
 
   private Admin admin() {
+    BlockingCalls.requireMayBlock(admin.loop().isCurrent());
     if (isClosed.get()) {
       throw ClientExceptions.closed("admin client");
     }
@@ -304,6 +305,7 @@ public final class BlockingAdmin implements AutoCloseable {
   /** Closes the connection; requests that are not answered fail with CLOSED. */
   @Override
   public void close() {
+    BlockingCalls.requireMayBlock(admin.loop().isCurrent());
     if (!isClosed.getAndSet(true)) {
       BlockingCalls.awaitAndClose(admin.close(), vertx);
     }

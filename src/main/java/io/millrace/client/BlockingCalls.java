@@ -86,7 +86,7 @@ final class BlockingCalls {
     if (onOwnLoop) {
       throw new IllegalStateException(
           "a blocking call on the client's own event loop would deadlock; use the reactive"
-              + " client there");
+              + " client there, or an asynchronous stage such as thenAcceptAsync");
     }
   }
 

@@ -48,7 +48,7 @@ public final class BlockingConsumer implements AutoCloseable {
 
   private RebalanceListener listener = new RebalanceListener() {};
   private final PolledProgress progress = new PolledProgress();
-  private final AsyncCommits asyncCommits = new AsyncCommits();
+  private final AsyncCommits asyncCommits;
   private @Nullable GroupPositions member; // When it got the last of its partitions.
   private final Map<TopicPartition, Long> forTransactions = new HashMap<>();
   private final Set<TopicPartition> paused = new HashSet<>();
@@ -60,6 +60,7 @@ public final class BlockingConsumer implements AutoCloseable {
 
   private BlockingConsumer(Consumer consumer, @Nullable Vertx owned) {
     this.consumer = consumer;
+    this.asyncCommits = new AsyncCommits(consumer.loop());
     this.owned = owned;
     this.maxPollRecords = consumer.settings().get(ConsumerSettings.MAX_POLL_RECORDS);
     this.queue =

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Unless {@code linger.ms} is set, a thread that waits so has its batch sent at once.
  *
  * <p>Threading: any thread but an event loop. Futures are completed on the producer's event loop,
- * where {@link #send} works unless it would have to wait.
+ * where {@link #send} works unless it would have to wait. A call that waits, also for such a
+ * future, throws IllegalStateException there.
  */
 public final class BlockingProducer implements AutoCloseable {
   /** The interval at which a waiting send looks whether its topic still fails. */
@@ -75,7 +76,8 @@ public final class BlockingProducer implements AutoCloseable {
    * @throws InterruptedException if the thread is interrupted while it waits for room
    */
   public CompletableFuture<RecordMetadata> send(ProducerRecord record) throws InterruptedException {
-    SendFuture.Acknowledgement acknowledgement = new SendFuture.Acknowledgement(mayHurry);
+    SendFuture.Acknowledgement acknowledgement =
+        new SendFuture.Acknowledgement(producer.loop(), mayHurry);
     send(record, acknowledgement);
     return acknowledgement;
   }

@@ -1,9 +1,6 @@
 package io.millrace.client;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,26 +9,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: any.
  */
-abstract class SendFuture<T> extends CompletableFuture<T> {
+abstract class SendFuture<T> extends LoopFuture<T> {
+  SendFuture(EventLoop loop) {
+    super(loop);
+  }
+
   abstract Acknowledgement send();
 
   @Override
-  public T get() throws InterruptedException, ExecutionException {
+  void beforeWait() {
+    super.beforeWait();
     send().hurry();
-    return super.get();
-  }
-
-  @Override
-  public T get(long timeout, TimeUnit unit)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    send().hurry();
-    return super.get(timeout, unit);
-  }
-
-  @Override
-  public T join() {
-    send().hurry();
-    return super.join();
   }
 
   @Override
@@ -43,6 +31,7 @@ abstract class SendFuture<T> extends CompletableFuture<T> {
     private final Acknowledgement send;
 
     Stage(Acknowledgement send) {
+      super(send.loop);
       this.send = send;
     }
 
@@ -64,7 +53,8 @@ abstract class SendFuture<T> extends CompletableFuture<T> {
     /**
      * @param mayHurry false if the application has set {@code linger.ms}
      */
-    Acknowledgement(boolean mayHurry) {
+    Acknowledgement(EventLoop loop, boolean mayHurry) {
+      super(loop);
       this.mayHurry = mayHurry;
     }
 

@@ -18,7 +18,9 @@ import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.testing.Await;
+import io.millrace.testing.FreePorts;
 import io.millrace.testing.LogLines;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -29,8 +31,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -269,5 +274,41 @@ class UnconfirmedRecordsTest {
 
     // then
     assertThatThrownBy(() -> consumer.poll(Await.LIMIT)).hasMessageContaining("has ended");
+  }
+
+  private static void assertRefusedOn(EventLoop loop, Callable<?> wait) {
+    FutureTask<?> waiting = new FutureTask<>(wait);
+    loop.execute(waiting);
+    assertThat(waiting)
+        .failsWithin(Await.LIMIT)
+        .withThrowableThat()
+        .withMessageContaining("would deadlock");
+  }
+
+  @Test
+  void shouldRefuseToWaitForAStageOfACommitOnTheLoop() throws InterruptedException {
+    // given
+    Consumer reactive = member(false, "1");
+    try (BlockingConsumer consumer = BlockingConsumer.of(reactive)) {
+      consumer.subscribe(TOPIC);
+
+      // when
+      var stage = consumer.commitAsync().thenCompose(done -> new CompletableFuture<>());
+
+      // then
+      assertRefusedOn(reactive.loop(), stage::join);
+    }
+  }
+
+  @Test
+  void shouldRefuseToWaitForAnAdminOnItsLoop() throws InterruptedException {
+    // given
+    var settings = Map.of("bootstrap.servers", "127.0.0.1:" + FreePorts.next());
+    try (BlockingAdmin admin = BlockingAdmin.open(settings)) {
+      EventLoop loop = admin.call(inner -> Future.succeededFuture(inner.loop()));
+
+      // when // then
+      assertRefusedOn(loop, () -> admin.describeGroup("g"));
+    }
   }
 }

@@ -487,4 +487,38 @@ class JavaServiceIT {
                 each -> each.queues().alter("q", Map.of("share.retry.backoff.ms", "2s"))))
         .containsValue("2000");
   }
+
+  @Test
+  void shouldRefuseToWaitForASendInACallbackAndKeepSending() throws Exception {
+    // given
+    create("callback", 1);
+    ProducerRecord record = ProducerRecord.ofText("callback", null, "x");
+    CompletableFuture<Long> second = new CompletableFuture<>();
+
+    // when
+    producer.send(
+        record,
+        (stored, failure) ->
+            second.completeAsync(
+                () -> sendOrFail(record).thenApply(RecordMetadata::offset).join(), Runnable::run));
+
+    // then
+    assertWouldDeadlock(second);
+    assertThat(producer.send(record)).succeedsWithin(Await.LIMIT);
+  }
+
+  private static CompletableFuture<RecordMetadata> sendOrFail(ProducerRecord record) {
+    try {
+      return producer.send(record);
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static void assertWouldDeadlock(CompletableFuture<?> call) {
+    assertThat(call)
+        .failsWithin(Await.LIMIT)
+        .withThrowableThat()
+        .withMessageContaining("would deadlock");
+  }
 }
