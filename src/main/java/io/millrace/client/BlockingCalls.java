@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -92,8 +93,12 @@ final class BlockingCalls {
 
   /** Waits for a future, and throws what it failed with. */
   static <T> T await(Future<T> future) throws InterruptedException {
+    return await(future.toCompletionStage().toCompletableFuture());
+  }
+
+  static <T> T await(CompletableFuture<T> future) throws InterruptedException {
     try {
-      return future.toCompletionStage().toCompletableFuture().get();
+      return future.get();
     } catch (ExecutionException e) {
       Throwable cause = e.getCause();
       throw ClientExceptions.of(cause == null ? e : cause);

@@ -3,17 +3,14 @@ package io.millrace.client;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,18 +21,15 @@ import org.slf4j.LoggerFactory;
  * rebalances. A handler that throws is called again with backoff, while other partitions continue.
  * Delivery is at least once.
  *
- * <p>Threading: safe from any thread. The worker keeps the JVM alive until it has ended, and closes
- * itself when the JVM shuts down.
+ * <p>Threading: safe from any thread. Handlers run on virtual threads. A started worker keeps the
+ * JVM alive until it has ended, and closes itself when the JVM shuts down.
  */
 public final class GroupWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupWorker.class);
 
-  private final Set<Thread> handlerThreads = ConcurrentHashMap.newKeySet();
   private final Thread shutdownHook = new Thread(this::close, "millrace-group-shutdown");
-  private final EventLoop loop;
   private final GroupRunner runner;
-  private final Promise<Void> loopClosed = Promise.promise();
-  private boolean hasEnded; // Guarded by this.
+  private final WorkerLifecycle lifecycle;
 
   /** The work for one record. It may block, and throws to be called again. */
   @FunctionalInterface
@@ -63,27 +57,28 @@ public final class GroupWorker implements AutoCloseable {
     boolean shouldSkip(ConsumerRecord record, Throwable failure, int attempts) throws Exception;
   }
 
-  private GroupWorker(Vertx vertx, SettingValues settings, GroupHandling handling) {
-    String name = "millrace-group-" + settings.get(ConsumerSettings.GROUP_ID) + "-";
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    ExecutorService threads =
-        Executors.newFixedThreadPool(
-            handling.concurrency(),
-            task -> {
-              Thread thread = new Thread(task, name + handlerThreads.size());
-              handlerThreads.add(thread);
-              thread.setContextClassLoader(loader);
-              thread.setDaemon(true);
-              return thread;
-            });
-    this.loop = VertxEventLoop.of(vertx);
+  private GroupWorker(Vertx vertx, Builder options, GroupHandling handling) {
+    SettingValues settings = options.settings;
+    Subscription subscription = options.subscription;
+    String name = "millrace-group-" + settings.get(ConsumerSettings.GROUP_ID);
+    HandlerThreads threads =
+        new HandlerThreads(name, handling.concurrency(), options.threadFactory);
+    EventLoop loop = VertxEventLoop.of(vertx);
     Random random = new Random();
     ConsumerStream stream =
         new ConsumerStream(settings, loop, Wire.Opener.of(vertx, settings), random);
     Committer committer = Objects.requireNonNull(stream.group()).offsets();
-    this.runner = new GroupRunner(settings, loop, stream, random, threads, handling, committer);
-    runner.ended().onComplete(ended -> onEnded(vertx, threads));
+    GroupRunner made =
+        new GroupRunner(settings, loop, stream, random, threads, handling, committer);
+    this.runner = made;
+    this.lifecycle =
+        new WorkerLifecycle(
+            vertx,
+            loop,
+            threads,
+            new WorkerLifecycle.Runner(() -> made.start(subscription), made::stop, made.ended()));
     Runtime.getRuntime().addShutdownHook(shutdownHook);
+    made.ended().onComplete(ended -> removeShutdownHook());
   }
 
   /** Starts a worker with one handler thread, as {@link Builder#start} does. */
@@ -138,14 +133,25 @@ public final class GroupWorker implements AutoCloseable {
         record -> {});
   }
 
+  /**
+   * Starts a worker that {@link Builder#build} has made, and returns without waiting for a broker.
+   *
+   * @return completes when the worker has joined its group. It fails if the worker ends first; an
+   *     error is also logged, and thrown by {@link #await}.
+   * @throws IllegalStateException if the worker was started or closed before
+   */
+  public CompletableFuture<Void> start() {
+    return lifecycle.start();
+  }
+
   /** The live figures of this worker. Its lag is measured from the first call on. */
   public ClientMetrics metrics() {
     return runner.metrics();
   }
 
-  /** False once the worker was closed, or an error has ended it. */
+  /** True from the start until the worker was closed, or an error has ended it. */
   public boolean isRunning() {
-    return !runner.ended().isComplete();
+    return lifecycle.isRunning();
   }
 
   /**
@@ -154,7 +160,7 @@ public final class GroupWorker implements AutoCloseable {
    * @throws StreamException if an error has ended it, such as a lost permission
    */
   public void await() throws InterruptedException {
-    BlockingCalls.await(runner.ended());
+    lifecycle.await();
   }
 
   /**
@@ -164,23 +170,10 @@ public final class GroupWorker implements AutoCloseable {
    */
   @Override
   public void close() {
-    stop();
-    if (!handlerThreads.contains(Thread.currentThread())) {
-      // An error that has ended the worker is logged, and thrown by await.
-      BlockingCalls.awaitAndClose(loopClosed.future(), null);
-    }
+    lifecycle.close();
   }
 
-  private synchronized void stop() {
-    if (!hasEnded) {
-      runner.stop();
-    }
-  }
-
-  private synchronized void onEnded(Vertx vertx, ExecutorService threads) {
-    hasEnded = true;
-    threads.shutdownNow();
-    BlockingCalls.close(vertx).onComplete(loopClosed);
+  private void removeShutdownHook() {
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
@@ -194,6 +187,7 @@ public final class GroupWorker implements AutoCloseable {
     private final Subscription subscription;
     private int concurrency = 1;
     private @Nullable ClientInterceptor interceptor;
+    private @Nullable ThreadFactory threadFactory;
     private @Nullable SkipPolicy skipPolicy;
     private java.util.function.Consumer<ConsumerGap> gapListener = gap -> {};
 
@@ -204,10 +198,16 @@ public final class GroupWorker implements AutoCloseable {
 
     /** Sets the number of partitions that are handled at once, each on a thread; 1 by default. */
     public Builder concurrency(int threads) {
-      if (threads < 1) {
-        throw new IllegalArgumentException("a concurrency of " + threads + ", expected 1 or more");
-      }
-      concurrency = threads;
+      concurrency = HandlerThreads.requireConcurrency(threads);
+      return this;
+    }
+
+    /**
+     * Sets the source of the handler's threads, which are virtual by default. Platform threads suit
+     * a handler that computes for long, or blocks in native code.
+     */
+    public Builder threadFactory(ThreadFactory factory) {
+      threadFactory = Objects.requireNonNull(factory, "factory");
       return this;
     }
 
@@ -236,17 +236,25 @@ public final class GroupWorker implements AutoCloseable {
     }
 
     /**
-     * Starts the worker, and waits until it has joined its group. While no broker can be reached it
-     * waits, as {@code reconnect.timeout.ms} says.
-     *
-     * @throws StreamException for instance GROUP_AUTHORIZATION_FAILED
+     * Makes a worker that needs no broker and gets no records until {@link GroupWorker#start()}. A
+     * framework starts it when the rest of the application is ready.
      */
-    public GroupWorker start(RecordHandler handler) throws InterruptedException {
+    public GroupWorker build(RecordHandler handler) {
       Objects.requireNonNull(handler, "handler");
-      return start(1, records -> handler.handle(records.get(0)));
+      return build(1, records -> handler.handle(records.get(0)));
     }
 
-    private GroupWorker start(int maxRecords, BatchHandler handler) throws InterruptedException {
+    /**
+     * As {@link #build}, with the records that have arrived for a partition, up to {@code
+     * max.poll.records} and {@code max.poll.bytes}. The list cannot be changed.
+     */
+    public GroupWorker buildBatches(BatchHandler handler) {
+      return build(
+          settings.get(ConsumerSettings.MAX_POLL_RECORDS),
+          Objects.requireNonNull(handler, "handler"));
+    }
+
+    private GroupWorker build(int maxRecords, BatchHandler handler) {
       ClientInterceptor around = interceptor;
       BatchHandler call =
           around == null
@@ -260,27 +268,28 @@ public final class GroupWorker implements AutoCloseable {
               settings.get(ConsumerSettings.MAX_POLL_BYTES),
               skipPolicy,
               gapListener);
-      GroupWorker worker =
-          BlockingCalls.withOwnLoop(vertx -> new GroupWorker(vertx, settings, handling));
-      Promise<Void> joined = Promise.promise();
-      worker.loop.execute(() -> worker.runner.start(subscription).onComplete(joined));
-      try {
-        BlockingCalls.await(joined.future());
-      } catch (InterruptedException e) {
-        worker.stop();
-        throw e;
-      }
-      return worker;
+      return BlockingCalls.withOwnLoop(vertx -> new GroupWorker(vertx, this, handling));
     }
 
     /**
-     * As {@link #start}, with the records that have arrived for a partition, up to {@code
-     * max.poll.records} and {@code max.poll.bytes}. The list cannot be changed.
+     * Builds and starts the worker, and waits until it has joined its group. While no broker can be
+     * reached it waits, as {@code reconnect.timeout.ms} says. Records come at once, so a framework
+     * that is still creating its beans needs {@link #build}.
+     *
+     * @throws StreamException for instance GROUP_AUTHORIZATION_FAILED
      */
+    public GroupWorker start(RecordHandler handler) throws InterruptedException {
+      return joined(build(handler));
+    }
+
+    /** As {@link #start}, with the batches of {@link #buildBatches}. */
     public GroupWorker startBatches(BatchHandler handler) throws InterruptedException {
-      return start(
-          settings.get(ConsumerSettings.MAX_POLL_RECORDS),
-          Objects.requireNonNull(handler, "handler"));
+      return joined(buildBatches(handler));
+    }
+
+    private static GroupWorker joined(GroupWorker worker) throws InterruptedException {
+      worker.lifecycle.awaitJoined(worker.start());
+      return worker;
     }
   }
 }

@@ -102,7 +102,7 @@ final class JobRunner implements WorkerStream.Taker {
   /** Connects; completes when the worker has joined its queue. */
   Future<Void> start(List<String> topics) {
     stream.connection().start();
-    return stream.subscribe(topics, this).onFailure(this::end);
+    return stream.subscribe(topics, this).onFailure(cause -> end(isStopped ? null : cause));
   }
 
   /** Sets the number of jobs that run at once. */
@@ -122,7 +122,11 @@ final class JobRunner implements WorkerStream.Taker {
 
   void stop() {
     isStopped = true;
-    stream.stop();
+    if (stream.isUnused()) {
+      end(null);
+    } else {
+      stream.stop();
+    }
   }
 
   /** Completes when the connection is closed; fails unless {@link #stop} was the cause. */
@@ -310,11 +314,13 @@ final class JobRunner implements WorkerStream.Taker {
             ? lastFailure
             : new StreamException(
                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the worker's topics are deleted");
-    LOG.error("A worker has ended: {}", cause.getMessage());
     end(cause);
   }
 
   private void end(@Nullable Throwable cause) {
+    if (cause != null) {
+      LOG.error("A worker has ended: {}", cause.getMessage());
+    }
     Future<Void> outcome = cause == null ? Future.succeededFuture() : Future.failedFuture(cause);
     loop.execute(() -> stream.close().transform(closed -> outcome).onComplete(ended));
   }

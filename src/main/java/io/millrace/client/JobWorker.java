@@ -1,47 +1,60 @@
 package io.millrace.client;
 
 import io.millrace.model.config.SettingValues;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A worker of a queue that calls a {@link JobHandler} for each job, on several threads. It renews
  * the locks of running jobs, also across lost connections. Delivery is at least once. Failed jobs
  * and errors after which it goes on are logged.
  *
- * <p>Threading: safe from any thread. The worker keeps the JVM alive until it has ended.
+ * <p>Threading: safe from any thread. Handlers run on virtual threads. A started worker keeps the
+ * JVM alive until it has ended.
  */
 public final class JobWorker implements AutoCloseable {
-  private final Set<Thread> handlerThreads = ConcurrentHashMap.newKeySet();
   private final JobRunner runner;
-  private final EventLoop loop;
-  private final Promise<Void> loopClosed = Promise.promise();
-  private boolean hasEnded; // Guarded by this.
+  private final WorkerLifecycle lifecycle;
 
-  private JobWorker(Vertx vertx, SettingValues settings, int concurrency, JobHandler handler) {
+  private JobWorker(Vertx vertx, Builder options, JobHandler handler) {
+    SettingValues settings = options.settings;
+    List<String> topics = options.topics;
     String name = "millrace-job-" + settings.get(QueueWorkerSettings.GROUP_ID);
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    ExecutorService threads =
-        Executors.newFixedThreadPool(concurrency, task -> newThread(name, loader, task));
-    this.loop = VertxEventLoop.of(vertx);
-    this.runner =
+    HandlerThreads threads = new HandlerThreads(name, options.concurrency, options.threadFactory);
+    EventLoop loop = VertxEventLoop.of(vertx);
+    JobRunner made =
         new JobRunner(
             settings,
             loop,
             Wire.Opener.of(vertx, settings),
             new Random(),
-            concurrency,
+            options.concurrency,
             threads,
             handler);
-    runner.ended().onComplete(ended -> onEnded(vertx, threads));
+    this.runner = made;
+    this.lifecycle =
+        new WorkerLifecycle(
+            vertx,
+            loop,
+            threads,
+            new WorkerLifecycle.Runner(
+                () -> made.start(topics), () -> loop.execute(made::stop), made.ended()));
+  }
+
+  /**
+   * Begins to describe a worker.
+   *
+   * @param settings see {@link QueueWorkerSettings}; {@code group.id} names the queue
+   * @throws io.millrace.model.StreamException INVALID_CONFIG
+   */
+  public static Builder builder(Map<String, String> settings, List<String> topics) {
+    return new Builder(QueueWorkerSettings.of(settings), List.copyOf(topics));
   }
 
   /**
@@ -56,24 +69,7 @@ public final class JobWorker implements AutoCloseable {
   public static JobWorker start(
       Map<String, String> settings, List<String> topics, int concurrency, JobHandler handler)
       throws InterruptedException {
-    if (concurrency < 1) {
-      throw new IllegalArgumentException(
-          "a concurrency of " + concurrency + ", expected 1 or more");
-    }
-    Objects.requireNonNull(handler, "handler");
-    SettingValues values = QueueWorkerSettings.of(settings);
-    List<String> names = List.copyOf(topics);
-    JobWorker worker =
-        BlockingCalls.withOwnLoop(vertx -> new JobWorker(vertx, values, concurrency, handler));
-    Promise<Void> joined = Promise.promise();
-    worker.loop.execute(() -> worker.runner.start(names).onComplete(joined));
-    try {
-      BlockingCalls.await(joined.future());
-    } catch (InterruptedException e) {
-      worker.stop();
-      throw e;
-    }
-    return worker;
+    return builder(settings, topics).concurrency(concurrency).start(handler);
   }
 
   /** As {@link #start(Map, List, int, JobHandler)}, with an interceptor around each job. */
@@ -84,13 +80,21 @@ public final class JobWorker implements AutoCloseable {
       ClientInterceptor interceptor,
       JobHandler handler)
       throws InterruptedException {
-    Objects.requireNonNull(interceptor, "interceptor");
-    Objects.requireNonNull(handler, "handler");
-    return start(
-        settings,
-        topics,
-        concurrency,
-        job -> interceptor.onHandle(List.of(job.record()), () -> handler.handle(job)));
+    return builder(settings, topics)
+        .concurrency(concurrency)
+        .interceptor(interceptor)
+        .start(handler);
+  }
+
+  /**
+   * Starts a worker that {@link Builder#build} has made, and returns without waiting for a broker.
+   *
+   * @return completes when the worker has joined its queue. It fails if the worker ends first; an
+   *     error is also logged, and thrown by {@link #await}.
+   * @throws IllegalStateException if the worker was started or closed before
+   */
+  public CompletableFuture<Void> start() {
+    return lifecycle.start();
   }
 
   /** The live figures of this worker. */
@@ -98,13 +102,9 @@ public final class JobWorker implements AutoCloseable {
     return runner.metrics();
   }
 
-  /** A daemon, so that a handler that hangs does not keep the JVM alive after the worker's end. */
-  private Thread newThread(String name, ClassLoader loader, Runnable task) {
-    Thread thread = new Thread(task, name + "-" + handlerThreads.size());
-    handlerThreads.add(thread);
-    thread.setContextClassLoader(loader);
-    thread.setDaemon(true);
-    return thread;
+  /** True from the start until the worker was closed, or an error has ended it. */
+  public boolean isRunning() {
+    return lifecycle.isRunning();
   }
 
   /**
@@ -114,8 +114,7 @@ public final class JobWorker implements AutoCloseable {
    *     deleted topic
    */
   public void await() throws InterruptedException {
-    BlockingCalls.requireMayBlock(loop.isCurrent());
-    BlockingCalls.await(runner.ended());
+    lifecycle.await();
   }
 
   /**
@@ -125,22 +124,64 @@ public final class JobWorker implements AutoCloseable {
    */
   @Override
   public void close() {
-    stop();
-    if (!handlerThreads.contains(Thread.currentThread()) && !loop.isCurrent()) {
-      // An error that has ended the worker is logged, and thrown by await.
-      BlockingCalls.awaitAndClose(loopClosed.future(), null);
-    }
+    lifecycle.close();
   }
 
-  private synchronized void stop() {
-    if (!hasEnded) {
-      loop.execute(runner::stop);
-    }
-  }
+  /** The options of a worker. */
+  public static final class Builder {
+    private final SettingValues settings;
+    private final List<String> topics;
+    private int concurrency = 1;
+    private @Nullable ClientInterceptor interceptor;
+    private @Nullable ThreadFactory threadFactory;
 
-  private synchronized void onEnded(Vertx vertx, ExecutorService threads) {
-    hasEnded = true;
-    threads.shutdown();
-    BlockingCalls.close(vertx).onComplete(loopClosed);
+    private Builder(SettingValues settings, List<String> topics) {
+      this.settings = settings;
+      this.topics = topics;
+    }
+
+    /** Sets the most jobs that run at once, each on a thread; 1 by default. */
+    public Builder concurrency(int threads) {
+      concurrency = HandlerThreads.requireConcurrency(threads);
+      return this;
+    }
+
+    /**
+     * Sets the source of the handler's threads, which are virtual by default. Platform threads suit
+     * a handler that computes for long, or blocks in native code.
+     */
+    public Builder threadFactory(ThreadFactory factory) {
+      threadFactory = Objects.requireNonNull(factory, "factory");
+      return this;
+    }
+
+    /** Sets the interceptor that surrounds each job. */
+    public Builder interceptor(ClientInterceptor chosen) {
+      interceptor = Objects.requireNonNull(chosen, "interceptor");
+      return this;
+    }
+
+    /**
+     * Makes a worker that needs no broker and gets no jobs until {@link JobWorker#start()}. A
+     * framework starts it when the rest of the application is ready.
+     */
+    public JobWorker build(JobHandler handler) {
+      Objects.requireNonNull(handler, "handler");
+      ClientInterceptor around = interceptor;
+      JobHandler call =
+          around == null
+              ? handler
+              : job -> around.onHandle(List.of(job.record()), () -> handler.handle(job));
+      return BlockingCalls.withOwnLoop(vertx -> new JobWorker(vertx, this, call));
+    }
+
+    /**
+     * Builds and starts the worker, as {@link JobWorker#start(Map, List, int, JobHandler)} does.
+     */
+    public JobWorker start(JobHandler handler) throws InterruptedException {
+      JobWorker worker = build(handler);
+      worker.lifecycle.awaitJoined(worker.start());
+      return worker;
+    }
   }
 }

@@ -73,6 +73,9 @@ class ReadmeIT {
     List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath));
     for (List<String> block : Readme.blocks(JAVA, "java")) {
       String source = String.join("\n", block).replace("io.millrace.shaded.", "");
+      if (source.startsWith("package shop;")) {
+        continue; // It needs its framework, with which scripts/full.d/91-frameworks.sh runs it.
+      }
       String name = source.replaceFirst("(?s).*public class (\\w+).*", "$1.java");
       arguments.add(Files.writeString(folder.resolve(name), source).toString());
     }

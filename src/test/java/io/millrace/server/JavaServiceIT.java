@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.cli.TerminalRun;
 import io.millrace.client.Admin;
@@ -47,6 +48,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,6 +57,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The blocking Java clients as a service uses them, with a real broker. */
 class JavaServiceIT {
@@ -520,5 +524,100 @@ class JavaServiceIT {
         .failsWithin(Await.LIMIT)
         .withThrowableThat()
         .withMessageContaining("would deadlock");
+  }
+
+  /** The calls that both kinds of worker have. */
+  private record Built(
+      Supplier<CompletableFuture<Void>> start, BooleanSupplier isRunning, Runnable close) {}
+
+  private static Built build(
+      boolean isOfQueue, Map<String, String> address, String topic, Runnable handler) {
+    var settings = SettingPairs.over(address, "group.id", topic, "auto.offset.reset", "earliest");
+    if (isOfQueue) {
+      JobWorker jobs = JobWorker.builder(settings, List.of(topic)).build(job -> handler.run());
+      return new Built(jobs::start, jobs::isRunning, jobs::close);
+    }
+    GroupWorker member =
+        GroupWorker.builder(settings, Subscription.topics(topic)).build(record -> handler.run());
+    return new Built(member::start, member::isRunning, member::close);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldHandleRecordsOnVirtualThreadsOnlyAfterItsStart(boolean isOfQueue) throws Exception {
+    // given
+    String topic = "later-" + isOfQueue;
+    create(topic, 1);
+    List<Boolean> calls = new CopyOnWriteArrayList<>();
+    Built worker =
+        build(isOfQueue, ADDRESS, topic, () -> calls.add(Thread.currentThread().isVirtual()));
+    send(topic, 0, 2, "x");
+    assertThat(worker.isRunning().getAsBoolean()).isFalse();
+    assertThat(calls).isEmpty();
+
+    // when
+    worker.start().get().join();
+
+    // then
+    await(() -> calls.size() == 2);
+    assertThat(calls).containsOnly(true);
+    assertThat(worker.isRunning().getAsBoolean()).isTrue();
+    assertThatThrownBy(worker.start()::get).hasMessageContaining("was started before");
+    worker.close().run();
+    assertThat(worker.isRunning().getAsBoolean()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void shouldBuildStartAndCloseAWorkerWithoutABroker(boolean isOfQueue, boolean starts) {
+    // given
+    var nobody = Map.of("bootstrap.servers", "127.0.0.1:" + FreePorts.next());
+    Built worker = build(isOfQueue, nobody, "absent", () -> {});
+    CompletableFuture<Void> joined = starts ? worker.start().get() : null;
+
+    // when
+    assertThat(CompletableFuture.runAsync(worker.close())).succeedsWithin(Await.LIMIT);
+
+    // then
+    assertThatThrownBy(worker.start()::get).isInstanceOf(IllegalStateException.class);
+    if (starts) {
+      assertThat(joined).isCompletedExceptionally();
+    }
+  }
+
+  @Test
+  void shouldUseTheApplicationsThreadsAndRefuseAnAwaitOnThem() throws Exception {
+    // given
+    create("own-threads", 1);
+    send("own-threads", 0, 1, "x");
+    CompletableFuture<GroupWorker> self = new CompletableFuture<>();
+    CompletableFuture<String> seen = new CompletableFuture<>();
+
+    // when
+    try (GroupWorker worker =
+        GroupWorker.builder(member("own-threads"), Subscription.topics("own-threads"))
+            .threadFactory(Thread.ofPlatform().name("mine").factory())
+            .start(
+                record ->
+                    seen.complete(
+                        Thread.currentThread().getName()
+                            + ": "
+                            + catchThrowable(self.get()::await)))) {
+      self.complete(worker);
+
+      // then
+      assertThat(seen).succeedsWithin(Await.LIMIT).asString().contains("mine: ", "cannot await");
+    }
+  }
+
+  @Test
+  void shouldFailTheStartOfAWorkerWhoseFactoryGivesNoThread() {
+    // given
+    JobWorker.Builder worker =
+        JobWorker.builder(SettingPairs.over(ADDRESS, "group.id", "none"), List.of("none"))
+            .threadFactory(task -> null);
+
+    // when // then
+    assertThatThrownBy(() -> worker.start(job -> {})).hasMessageContaining("returned null");
   }
 }

@@ -15,6 +15,8 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 
 /** A service that prints the id of each order that it has handled. */
@@ -29,12 +31,17 @@ public class OrderService {
   }
 
   @Bean
-  GroupWorker orders(@Value("${brokers}") String brokers) throws InterruptedException {
+  GroupWorker orders(@Value("${brokers}") String brokers) {
     var settings =
         Map.of(
             "bootstrap.servers", brokers, "group.id", "shipping", "auto.offset.reset", "earliest");
     return GroupWorker.builder(settings, Subscription.topics("orders"))
-        .startBatches(OrderService::ship);
+        .buildBatches(OrderService::ship);
+  }
+
+  @Bean
+  ApplicationListener<ApplicationReadyEvent> startWhenReady(GroupWorker orders) {
+    return ready -> orders.start();
   }
 
   private static void ship(List<ConsumerRecord> records) throws InterruptedException {
