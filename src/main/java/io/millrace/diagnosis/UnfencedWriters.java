@@ -22,6 +22,9 @@ public final class UnfencedWriters {
 
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** A writer is remembered that much longer, and a split may follow a pause of just the window. */
+  private static final long IDS_REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   /** For each risk, so that many writers with one do not hide a writer with another. */
   private static final int MAX_PER_TOPIC = 10;
 
@@ -47,7 +50,7 @@ public final class UnfencedWriters {
     String id = SplitRisk.shortened(clientId);
     int fresh = 0;
     for (Writer known : byTopic.getOrDefault(topic, List.of())) {
-      if (nowNanos - known.seenNanos < REFRESH_NANOS) {
+      if (nowNanos - known.seenNanos < refreshNanos(risk)) {
         fresh++;
         if (fresh == MAX_PER_TOPIC || known.is(id, address)) {
           return;
@@ -75,7 +78,11 @@ public final class UnfencedWriters {
         risk == SplitRisk.MESSAGE_IDS
             ? TimeUnit.MILLISECONDS.toNanos(AutomaticIdWindow.WINDOW_MS)
             : TimeUnit.MINUTES.toNanos(REMEMBERED_MINUTES);
-    return nowNanos - writer.seenNanos <= rememberedNanos + REFRESH_NANOS;
+    return nowNanos - writer.seenNanos <= rememberedNanos + refreshNanos(risk);
+  }
+
+  private static long refreshNanos(SplitRisk risk) {
+    return risk == SplitRisk.MESSAGE_IDS ? IDS_REFRESH_NANOS : REFRESH_NANOS;
   }
 
   /** The recent writers of a topic. */

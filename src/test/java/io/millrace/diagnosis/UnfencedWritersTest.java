@@ -40,9 +40,10 @@ final class UnfencedWritersTest {
 
     // when
     writers.onWrite(topic, SplitRisk.MESSAGE_IDS, "shop", "host", 0);
+    writers.onWrite(topic, SplitRisk.MESSAGE_IDS, "shop", "host", TimeUnit.SECONDS.toNanos(2));
 
     // then
-    assertThat(writers.describe(topic, TimeUnit.MINUTES.toNanos(5))).hasSize(1);
-    assertThat(writers.describe(topic, TimeUnit.MINUTES.toNanos(6))).isEmpty();
+    assertThat(writers.describe(topic, TimeUnit.SECONDS.toNanos(302))).hasSize(1);
+    assertThat(writers.describe(topic, TimeUnit.MILLISECONDS.toNanos(302_200))).isEmpty();
   }
 }
