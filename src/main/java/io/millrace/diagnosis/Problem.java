@@ -165,6 +165,7 @@ public record Problem(
     SETTINGS_DIFFER("a node's settings differ", "nodes' settings differ"),
     ADVERTISED_ADDRESS("an advertised address may be wrong", "advertised addresses may be wrong"),
     FEW_PARTITIONS("a busy topic has too few partitions", "busy topics have too few partitions"),
+    TICKETS_EVADABLE("a node does not enforce its tickets", "nodes do not enforce their tickets"),
     KEY_SCANS("reads by key scan a topic", "topics are scanned by reads by key"),
     MESSAGE_IDS_UNCHECKED(
         "a topic does not check Idempotency-Key", "topics do not check Idempotency-Key"),
@@ -221,6 +222,7 @@ public record Problem(
               || this == SETTINGS_DIFFER
               || this == ADVERTISED_ADDRESS
               || this == FEW_PARTITIONS
+              || this == TICKETS_EVADABLE
               || this == KEY_SCANS
               || this == LOCAL_RETENTION_UNUSED
               || this == ROWS_EXPIRE

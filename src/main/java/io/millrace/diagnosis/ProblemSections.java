@@ -32,6 +32,7 @@ public final class ProblemSections {
           at("build/queues.html#key-order", Kind.QUEUE_KEY_WINDOW),
           at("build/queues.html#long-jobs", Kind.QUEUE_LOCKS_EXPIRE),
           at("build/queues.html#monitor-a-queue", Kind.QUEUE_BEHIND, Kind.NO_WORKERS),
+          at("build/tickets.html#on-a-laptop", Kind.TICKETS_EVADABLE),
           at("operate/authentication-and-acls.html#quotas", Kind.CLIENT_SLOWED),
           at("operate/cluster-links.html#4-cut-over", Kind.SOURCE_STILL_WRITTEN),
           at(

@@ -22,6 +22,7 @@ import io.millrace.diagnosis.DiskLatencyProblems;
 import io.millrace.diagnosis.DownloadNotes;
 import io.millrace.diagnosis.DuplicateNodes;
 import io.millrace.diagnosis.ErasureProblems;
+import io.millrace.diagnosis.EvadableTickets;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
 import io.millrace.diagnosis.KeyScanProblems;
@@ -527,6 +528,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(
         new DuplicateNodes(metadataLog.self(), () -> loops.duplicatesOf(metadataLog.self())));
     sources.add(new VolatileVolume(metadataLog.self(), data.fileSystem()));
+    sources.add(new EvadableTickets(metadataLog.self(), access.logins()::hasWarnedOfTickets));
     sources.add(new RetentionProblems());
     sources.add(new ListenerProblems(metadataLog.self()));
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));

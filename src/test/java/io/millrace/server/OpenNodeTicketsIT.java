@@ -48,6 +48,9 @@ final class OpenNodeTicketsIT {
       assertThat(admin.post("/v1/tickets", whole).fieldNames())
           .as("the console's session")
           .containsExactly("ticket");
+      assertThat(admin.get("/v1/problems").encode().contains("omits its ticket"))
+          .as("a note in why")
+          .isEqualTo(says && status == 201);
     }
   }
 }

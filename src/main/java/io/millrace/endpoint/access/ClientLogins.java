@@ -232,6 +232,11 @@ public final class ClientLogins {
             "a client that omits its ticket gets full access until security.mode is enforce");
   }
 
+  /** Whether this node has issued a ticket with a {@link #ticketWarning}. */
+  public boolean hasWarnedOfTickets() {
+    return hasWarnedOfTickets.get();
+  }
+
   /** See {@link Tickets#expire}. */
   public void expireTicketsOf(@Nullable String issuer, String subject) {
     authenticator.tickets().expire(issuer, subject);
