@@ -53,7 +53,9 @@ final class ShareGroup implements Group, OffsetRules {
   /** The image in which the assigned topics were last found unchanged. */
   private @Nullable ClusterImage checkedIn;
 
-  /** The end of the latest wait of a worker that is no member. A new coordinator learns it anew. */
+  /**
+   * The end of the latest wait of a worker that is no member. A new coordinator learns it again.
+   */
   private OptionalLong takenUntilNanos = OptionalLong.empty();
 
   ShareGroup(String groupId, GroupContext context) {

@@ -227,6 +227,46 @@ class QueueDefaultsIT {
   }
 
   @Test
+  void shouldCountOnlyARenewalThatHoldsAsUseOverHttp() throws Exception {
+    // given
+    create("long");
+    write("long", "job", 0);
+    try (BlockingQueueWorker worker = worker("long", Map.of())) {
+      assertThat(worker.poll(Await.LIMIT)).hasSize(1);
+      assertThat(renew("long", 2)).as("refused").hasSize(1);
+      assertThat(isUsedOverHttp("long")).isFalse();
+
+      // when
+      assertThat(renew("long", 1)).as("refused").isEmpty();
+
+      // then
+      Await.until("the renewal counts as use", () -> isUsedOverHttp("long"));
+    }
+  }
+
+  private static JsonArray renew(String name, int deliveryCount) throws Exception {
+    JsonObject item =
+        JsonObject.of(
+            "topic",
+            name,
+            "partition",
+            0,
+            "first",
+            "0",
+            "deliveryCount",
+            deliveryCount,
+            "type",
+            "renew");
+    return broker
+        .post("/v1/queues/" + name + "/acknowledge", JsonObject.of("items", List.of(item)).encode())
+        .getJsonArray("refused");
+  }
+
+  private static boolean isUsedOverHttp(String queue) throws Exception {
+    return broker.send("DELETE", "/v1/groups/" + queue, "").body().contains("by an HTTP worker");
+  }
+
+  @Test
   void shouldRemoveTheDefaultsWithTheirQueue() throws Exception {
     // given
     create("brief");

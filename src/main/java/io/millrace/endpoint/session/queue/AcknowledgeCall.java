@@ -80,6 +80,7 @@ final class AcknowledgeCall {
   private final Map<PartitionId, List<Acknowledgement>> returns = new LinkedHashMap<>();
   private final List<RefusedRange> refused = new ArrayList<>(0);
   private boolean returnsByOwner;
+  private boolean hasRenewed;
 
   private AcknowledgeCall(QueueAccess access, long deadlineNanos, BooleanSupplier mayRepeat) {
     this.access = access;
@@ -205,6 +206,11 @@ final class AcknowledgeCall {
     outcomes.values().forEach(some -> some.replaceAll(Acknowledgement::repeated));
   }
 
+  /** Whether a partition has accepted all its renewals; known once {@link #send} is done. */
+  boolean hasRenewed() {
+    return hasRenewed;
+  }
+
   boolean hasReturns() {
     return !returns.isEmpty();
   }
@@ -300,6 +306,7 @@ final class AcknowledgeCall {
       if (sent.get(0).type() == AcknowledgeType.RENEW) {
         long endNanos = access.loop().inMs(result.renewedMs());
         sent.forEach(each -> held.renew(partition, each, endNanos));
+        hasRenewed |= result.refused().isEmpty();
       }
       // By owner, a leader applies all or none.
       boolean isAllRefused = isReturn && returnsByOwner && !result.refused().isEmpty();

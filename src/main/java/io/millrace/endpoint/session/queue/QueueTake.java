@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One request for records of a queue, from a worker without a stream, which is no member of the
@@ -37,6 +39,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: its loop's.
  */
 public final class QueueTake {
+  private static final Logger LOG = LoggerFactory.getLogger(QueueTake.class);
+
   private final QueueAccess access;
   private final SessionLoop loop;
   private final Options options;
@@ -103,7 +107,22 @@ public final class QueueTake {
           "an item of type return needs the takeId of the answer that had its records");
     }
     call.returnOnlyOwnRecords();
-    return call.send();
+    return call.send()
+        .onSuccess(
+            refused -> {
+              if (call.hasRenewed()) {
+                noteRenewal(loop, client, group);
+              }
+            });
+  }
+
+  /** Keeps a queue in use during a long job. Its locks must not wait for the coordinator. */
+  private static void noteRenewal(SessionLoop loop, ClientAccess client, String group) {
+    if (loop.image().supports(Feature.NOTED_TAKES)) {
+      new GroupRequests(loop.admin(), client)
+          .ask(new GroupRequest.NoteTake(group, 0))
+          .onFailure(cause -> LOG.debug("cannot note a renewal: queue={}", group, cause));
+    }
   }
 
   /** Begins a queue whose worker is refused for a missing topic, also in the topics that exist. */
