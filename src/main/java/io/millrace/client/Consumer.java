@@ -35,10 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records come to {@link #handler} one by one, or to {@link #chunkHandler}, which is faster. The
  * broker sends no records before one of them is set. A record counts as handled when that handler
- * returns. If it throws, a member of a group gets the record or chunk again after a backoff, while
- * its other partitions continue. A consumer without a group continues with the next one. For work
- * that finishes later, use {@link #process}, {@link #processBatches}, {@link #transform} or {@link
- * #pipeTo}.
+ * returns. If it throws, it gets the record or chunk again after a backoff, while the other
+ * partitions continue. For work that finishes later, use {@link #process}, {@link #processBatches},
+ * {@link #transform} or {@link #pipeTo}.
  *
  * <pre>{@code
  * Consumer orders = millrace.consumer(Map.of("group.id", "shipping"));

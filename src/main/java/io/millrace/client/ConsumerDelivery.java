@@ -41,6 +41,7 @@ final class ConsumerDelivery {
   private final PipeWrites writes = new PipeWrites(ancestry);
   private final AtomicInteger callsUnderWay = new AtomicInteger();
   private final ConsumerPositions delivered = new ConsumerPositions();
+  private final HandlerBackoffs backoffs;
   private final HandlerTarget plain;
   private RecordTarget target;
   private long sliceStartNanos;
@@ -75,7 +76,7 @@ final class ConsumerDelivery {
             settings.get(ConsumerSettings.FETCH_MAX_RECORDS),
             settings.get(ConsumerSettings.FETCH_MAX_BYTES));
     this.queue = new PrefetchQueue(credit, delivered);
-    HandlerBackoffs backoffs =
+    this.backoffs =
         new HandlerBackoffs(
             loop,
             JitteredBackoff.ofHandlers(settings, random),
@@ -225,7 +226,9 @@ final class ConsumerDelivery {
     for (ConsumerEvent event = queue.peek();
         event != null && !plain.isRunning();
         event = queue.peek()) {
-      if (!(event instanceof RecordChunk chunk)) {
+      if (event instanceof ConsumerCaughtUp && handlers.isTableLoading() && backoffs.isWaiting()) {
+        return; // The table lacks the row whose handler has thrown.
+      } else if (!(event instanceof RecordChunk chunk)) {
         queue.remove();
         dispatch(event);
       } else if (!deliver(chunk)) {

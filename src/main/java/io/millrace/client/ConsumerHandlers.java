@@ -134,6 +134,11 @@ final class ConsumerHandlers {
     isTableLoading = isTable;
   }
 
+  /** True until a table is reported as complete. */
+  boolean isTableLoading() {
+    return isTableLoading;
+  }
+
   boolean hasTableListener() {
     return table != null;
   }

@@ -10,8 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions of a group member whose plain handler has thrown, and that wait for its next
- * attempt.
+ * The partitions of a consumer whose plain handler has thrown, and that wait for its next attempt.
  *
  * <p>Threading: the loop.
  */
@@ -57,6 +56,10 @@ final class HandlerBackoffs {
         attempts);
     waiting.put(partition, loop.schedule(backoff.delayMs(attempts), () -> end(partition)));
     hold.accept(Set.copyOf(waiting.keySet()));
+  }
+
+  boolean isWaiting() {
+    return !waiting.isEmpty();
   }
 
   private void end(TopicPartition partition) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The target that calls a plain handler, on the loop or in a {@link HandlerRun}. A record is
  * finished when the call has returned and, if the handler is a pipe's, its write has succeeded.
  *
- * <p>If a group member's handler throws, its record goes back into the queue, and its partition
- * waits for a backoff. A consumer without a group continues with the next record.
+ * <p>If the handler throws, its record goes back into the queue, and its partition waits for a
+ * backoff.
  *
  * <p>Threading: the loop, unless a method says otherwise.
  */
@@ -94,9 +94,7 @@ final class HandlerTarget implements RecordTarget {
   private void endCall(
       RecordChunk chunk, @Nullable ConsumerRecord record, @Nullable Throwable thrown) {
     if (thrown != null) {
-      if (isMember) {
-        repeat(chunk, record);
-      }
+      repeat(chunk, record);
       handlers.onThrown(thrown);
     }
   }
@@ -105,11 +103,10 @@ final class HandlerTarget implements RecordTarget {
   private boolean endCall(HandlerRun present, @Nullable Throwable thrown) {
     if (thrown == null) {
       return true;
-    } else if (isMember) {
-      present.fail();
     }
+    present.fail();
     handlers.onThrown(thrown);
-    return !isMember;
+    return false;
   }
 
   /** Delivers a record again after a backoff, or the whole chunk if the record is null. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
+import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Gap;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -493,14 +495,17 @@ class ConsumerTest {
   }
 
   @Test
-  void shouldReportAnExceptionOfAHandlerAndGoOn() {
+  void shouldRetryARecordWhoseHandlerThrowsAndKeepItsPositionBeforeIt() {
     // given
-    broker.write(TOPIC, 0, List.of("a", "b"));
+    broker.write(TOPIC, 0, List.of("a", "b", "c"));
+    AtomicBoolean isDown = new AtomicBoolean(true);
     Consumer consumer = consumer();
     consumer.handler(
         record -> {
+          if (isDown.get() && record.offset() == 1) {
+            throw new IllegalStateException("the application's");
+          }
           events.add(record.valueText());
-          throw new IllegalStateException("the application's");
         });
 
     // when
@@ -508,8 +513,15 @@ class ConsumerTest {
     loop.runFor(100);
 
     // then
-    assertThat(events).containsExactly("a", "b", "caught up");
-    assertThat(loop.reported()).hasSize(2);
+    assertThat(loop.reported()).isNotEmpty();
+    Future<Map<TopicPartition, Long>> positions = consumer.positions();
+    Future<String> token = consumer.resumeToken();
+    loop.runFor(1);
+    assertThat(positions.result()).containsEntry(TopicPartition.of(TOPIC, 0), 1L);
+    assertThat(ResumeToken.parse(token.result()).positions().getFirst().nextOffset()).isEqualTo(1);
+    isDown.set(false);
+    loop.runFor(5_000);
+    assertThat(events).filteredOn(each -> each.length() == 1).containsExactly("a", "b", "c");
   }
 
   private void sendCompressedAndPlain(Consumer consumer, ByteBuffer compressed) {

@@ -212,4 +212,29 @@ final class LiveTableTest {
     assertThat(events).containsExactly("error", "loaded");
     assertThat(rowsOf(table)).containsExactly("a=1");
   }
+
+  @Test
+  void shouldNotCallATableCompleteWhileTheHandlerOfARowFails() {
+    // given
+    Consumer consumer = newConsumer();
+    consumer
+        .caughtUpHandler(caughtUp -> events.add("complete"))
+        .handler(
+            row -> {
+              events.add(row.keyText());
+              if (events.size() < 3) {
+                throw new IllegalStateException("the cache is down");
+              }
+            })
+        .subscribe(TableQuery.of("t").toSubscription());
+    loop.runFor(100);
+
+    // when
+    send("a=1");
+    catchUp();
+    loop.runFor(5_000);
+
+    // then
+    assertThat(events).containsExactly("a", "a", "a", "complete");
+  }
 }

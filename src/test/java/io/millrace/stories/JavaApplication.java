@@ -88,21 +88,17 @@ final class JavaApplication implements Application {
     return consumer;
   }
 
-  /** Only a member gets a record again whose handler has thrown. */
   private void handle(ConsumerRecord record) {
-    boolean isFailing = fails.getAndSet(false);
-    if (!isFailing || settings.group() == null) {
-      listener.onRecord(
-          record.topic(),
-          record.partition(),
-          (int) record.offset(),
-          record.keyText(),
-          record.valueText());
-    }
-    if (isFailing) {
+    if (fails.getAndSet(false)) {
       consumer.fetch(1);
       throw new IllegalStateException("the story lets this handler fail");
     }
+    listener.onRecord(
+        record.topic(),
+        record.partition(),
+        (int) record.offset(),
+        record.keyText(),
+        record.valueText());
   }
 
   @Override
