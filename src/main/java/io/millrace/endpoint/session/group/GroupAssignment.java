@@ -9,6 +9,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.access.Operation;
 import io.millrace.model.group.TopicPartitions;
 import io.millrace.model.image.TopicImage;
+import io.vertx.core.AsyncResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -66,9 +67,24 @@ final class GroupAssignment {
 
   /** Starts reading newly assigned partitions and revokes those that are no longer assigned. */
   void reconcile() {
-    if (closed) {
-      return;
+    if (!closed) {
+      orFail(this::adjust);
     }
+  }
+
+  /**
+   * Ends the member if a step throws. Futures and timers would only log that, and the member would
+   * keep partitions that nobody reads.
+   */
+  private void orFail(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      stream.onRefused(StreamException.of(e));
+    }
+  }
+
+  private void adjust() {
     boolean freed = starting.keySet().retainAll(wanted);
     List<StreamCursor> toRevoke =
         reading.values().stream().filter(c -> !wanted.contains(c.partition())).toList();
@@ -114,21 +130,20 @@ final class GroupAssignment {
   }
 
   private void find(List<StreamCursor> cursors) {
-    starts
-        .find(cursors)
-        .onComplete(
-            found -> {
-              List<StreamCursor> current = stillStarting(cursors);
-              if (current.isEmpty()) {
-                return;
-              }
-              if (found.succeeded()) {
-                failures = 0;
-                begin(current, found.result());
-              } else {
-                retry(current, StreamException.of(found.cause()));
-              }
-            });
+    orFail(() -> starts.find(cursors).onComplete(found -> orFail(() -> onFound(cursors, found))));
+  }
+
+  private void onFound(List<StreamCursor> cursors, AsyncResult<GroupStartResolver.Found> found) {
+    List<StreamCursor> current = stillStarting(cursors);
+    if (current.isEmpty()) {
+      return;
+    }
+    if (found.succeeded()) {
+      failures = 0;
+      begin(current, found.result());
+    } else {
+      retry(current, StreamException.of(found.cause()));
+    }
   }
 
   /** Those that have not been taken away in the meantime. */

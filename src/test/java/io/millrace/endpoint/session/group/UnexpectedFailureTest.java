@@ -10,6 +10,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamErrors;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Subscribe;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -44,5 +45,30 @@ final class UnexpectedFailureTest {
         .filteredOn(line -> line.getThrowableProxy() != null)
         .map(line -> line.getThrowableProxy().getMessage())
         .containsOnlyOnce("broken");
+  }
+
+  @Test
+  void shouldEndAMemberWhoseAssignmentThrows() {
+    // given
+    fixture.broker.topic("t", 1);
+    fixture.groups.isBroken =
+        request -> {
+          if (request instanceof GroupRequest.FetchOffsets) {
+            throw new IllegalStateException("broken");
+          }
+          return false;
+        };
+
+    // when
+    fixture.send(
+        Subscribe.newBuilder(SessionFixture.subscribe(1, "t", "earliest")).setGroup("g").build());
+    fixture.pass(SessionLoop.TICK_MS);
+
+    // then
+    assertThat(fixture.transport.take())
+        .map(
+            message ->
+                message instanceof Error error ? error.getName() : message.getSchema().getName())
+        .containsSubsequence("UNKNOWN_SERVER_ERROR", "Unsubscribed");
   }
 }
