@@ -39,7 +39,7 @@ final class MixedConditions {
         group,
         Kind.MIXED_CONDITIONS,
         "",
-        "The members of group %s read %s with different conditions, so only those with the earlier one get partitions."
+        "The members of group %s read %s with different conditions, so only those with the newest one, or with none, get partitions."
             .formatted(group.groupId(), topic),
         "A member also commits the records that its condition, or that of its ticket, filters out.",
         byCondition.entrySet().stream().limit(SHOWN).map(MixedConditions::evidence).toList(),

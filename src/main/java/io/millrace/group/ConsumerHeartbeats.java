@@ -132,7 +132,8 @@ final class ConsumerHeartbeats {
     group.keepAlive(batch, after);
     updateRevocationTimeout(batch, base, after);
     boolean tells =
-        isFull(request) || !after.progress().assigned().equals(base.progress().assigned());
+        !after.progress().assigned().equals(base.progress().assigned())
+            || (isFull(request) && !(isNew && TopicConditions.isTakingOver(state, after)));
     return new ConsumerHeartbeatDone(
         GroupError.NONE,
         after.memberId(),

@@ -1,9 +1,13 @@
 package io.millrace.group;
 
 import io.millrace.group.GroupRecord.ConsumerMemberValue;
+import io.millrace.group.GroupRecord.ReconciliationState;
 import io.millrace.model.TopicId;
 import io.millrace.model.group.MemberCondition;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -13,12 +17,18 @@ import java.util.stream.Collectors;
 /**
  * The one condition with which a group reads each topic. A member commits past the records that it
  * filters out, so members with another condition would never get theirs. They wait without that
- * topic's partitions until the members with the earlier condition have left.
+ * topic's partitions. The first of these counts:
+ *
+ * <ol>
+ *   <li>no condition, with which nothing is passed
+ *   <li>a condition that no member had before, as that of a deployment
+ *   <li>the one with which the topic is read, so that an old instance cannot take it back
+ * </ol>
  */
 final class TopicConditions {
   private final Function<ConsumerMemberValue, Set<TopicId>> subscribed;
 
-  /** Has only the topics whose members differ. */
+  /** Empty unless the members differ. */
   private final Map<TopicId, String> chosen = new HashMap<>();
 
   /**
@@ -39,14 +49,37 @@ final class TopicConditions {
         wanted.computeIfAbsent(topic, first -> new LinkedHashSet<>()).add(of(member));
       }
     }
+    Map<TopicId, Set<String>> known = new HashMap<>();
+    Map<TopicId, String> reading = new HashMap<>();
     for (ConsumerMember member : before.members()) {
-      for (TopicId topic : before.target(member.memberId()).topics()) {
-        if (wanted.getOrDefault(topic, Set.of()).contains(of(member.value()))) {
-          chosen.putIfAbsent(topic, of(member.value()));
-        }
+      String condition = of(member.value());
+      for (TopicId topic : subscribed.apply(member.value())) {
+        known.computeIfAbsent(topic, first -> new HashSet<>()).add(condition);
       }
+      before.target(member.memberId()).topics().forEach(topic -> reading.put(topic, condition));
     }
-    wanted.forEach((topic, conditions) -> chosen.putIfAbsent(topic, conditions.iterator().next()));
+    Set<String> inUse = Set.copyOf(reading.values());
+    wanted.forEach(
+        (topic, conditions) -> {
+          Comparator<String> rank =
+              Comparator.<String, Boolean>comparing(MemberCondition.NONE::equals)
+                  .thenComparing(each -> !known.getOrDefault(topic, Set.of()).contains(each))
+                  .thenComparing(each -> each.equals(reading.get(topic)))
+                  .thenComparing(inUse::contains); // For a new topic of their pattern.
+          chosen.put(topic, Collections.max(conditions, rank));
+        });
+  }
+
+  /**
+   * True if a member waits for its first partitions while one with another condition has not been
+   * told to stop, and so may still pass its records.
+   */
+  static boolean isTakingOver(ConsumerGroupState state, ConsumerMember member) {
+    return member.progress().state() == ReconciliationState.UNRELEASED_PARTITIONS
+        && member.progress().assigned().isEmpty()
+        && state.members().stream()
+            .filter(other -> !of(other.value()).equals(of(member.value())))
+            .anyMatch(other -> !other.progress().assigned().isEmpty());
   }
 
   static String of(ConsumerMemberValue member) {

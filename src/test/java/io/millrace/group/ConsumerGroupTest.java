@@ -70,23 +70,37 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void shouldLetAMemberWithAnotherConditionWaitUntilTheEarlierOnesHaveLeft() {
+  void shouldLetANewConditionTakeOverAndKeepItWhenAnOldInstanceJoins() {
     // given
     ConsumerClient c = client("c");
     a.rack = MemberCondition.of("new");
     b.rack = MemberCondition.of("old");
     c.rack = MemberCondition.of("old");
-    settle(b, c);
+    settle(b);
 
     // when // then
+    assertThat(a.heartbeat().assignment()).as("before the old member is told").isNull();
+    settle(a, b);
+    assertThat(List.of(a, b)).map(each -> each.owned().size()).containsExactly(4, 0);
+    assertThat(c.heartbeat().assignment()).isEmpty();
     settle(a, b, c);
-    assertThat(List.of(a, b, c)).map(each -> each.owned().size()).containsExactly(0, 2, 2);
-    b.leave();
-    settle(a, c);
-    assertThat(List.of(a, c)).map(each -> each.owned().size()).containsExactly(0, 4);
-    c.leave();
-    settle(a);
-    assertThat(a.owned()).hasSize(4);
+    assertThat(List.of(a, b, c)).map(each -> each.owned().size()).containsExactly(4, 0, 0);
+    a.leave();
+    settle(b, c);
+    assertThat(List.of(b, c)).map(each -> each.owned().size()).containsExactly(2, 2);
+  }
+
+  @Test
+  void shouldLetNoConditionTakeOverFromAMemberThatReadsAllRecords() {
+    // given
+    a.rack = MemberCondition.of("narrow");
+    settle(b);
+
+    // when
+    settle(a, b);
+
+    // then
+    assertThat(List.of(a, b)).map(each -> each.owned().size()).containsExactly(0, 4);
   }
 
   @Test

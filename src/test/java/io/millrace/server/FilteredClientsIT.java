@@ -117,7 +117,7 @@ class FilteredClientsIT {
   }
 
   @Test
-  void shouldLetAMemberWithAnotherConditionWaitAndNameBoth() throws Exception {
+  void shouldGiveANewConditionItsRecordsBesideTheOldMemberAndNameBoth() throws Exception {
     // given
     create("deployed", 2);
     try (BlockingConsumer next = BlockingConsumer.open(memberOfDeployed("next"))) {
@@ -132,15 +132,14 @@ class FilteredClientsIT {
         // then
         assertThat(broker.http().get("/v1/why?about=group%20deployed").encode())
             .contains("different conditions", "old at ", "next at ");
-        assertThat(broker.http().get("/v1/groups/deployed").getJsonArray("partitions"))
-            .extracting(each -> ((JsonObject) each).getString("memberId"))
-            .hasSize(2)
-            .satisfies(owners -> assertThat(owners.get(0)).isNotNull().isEqualTo(owners.get(1)));
+        Await.until(
+            "the old member gives up its partitions",
+            () -> old.poll(Duration.ofMillis(10)).isEmpty() && old.positions().isEmpty());
+        write("deployed", "b", "2");
+        Await.until(
+            "the next member reads",
+            () -> next.poll(PATIENCE).stream().anyMatch(each -> "2".equals(each.valueText())));
       }
-      write("deployed", "b", "2");
-      Await.until(
-          "the next member reads",
-          () -> next.poll(PATIENCE).stream().anyMatch(each -> "2".equals(each.valueText())));
     }
   }
 

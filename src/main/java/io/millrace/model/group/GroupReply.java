@@ -71,7 +71,7 @@ public sealed interface GroupReply {
    *
    * @param memberId empty on error
    * @param assignment the partitions that the member should own; null if unchanged since the last
-   *     response
+   *     response, and for a new member whose condition has yet to take over
    */
   record ConsumerHeartbeatDone(
       GroupError error,

@@ -132,7 +132,8 @@ public final class GroupStream implements StreamMember {
       joined.complete();
     }
     // The first "assigned" waits for the partitions' starts, so the client misses nothing after it.
-    if (isFirst ? wanted == null || wanted.isEmpty() : epochChanged) {
+    // It also waits while a member with another condition may pass the client's records.
+    if (isFirst ? wanted != null && wanted.isEmpty() : epochChanged) {
       tellAssigned(List.of());
     }
     if (wanted != null) {
