@@ -8,7 +8,6 @@ import io.millrace.record.RecordHeader;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.AbstractCollection;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,7 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -66,13 +64,10 @@ public final class LiveTable {
     default void onError(Throwable failure) {}
   }
 
-  private record RowId(int partition, ByteBuffer key) {}
-
   private final EventLoop loop;
   private final Supplier<Consumer> consumers;
   private final Promise<Void> closed = Promise.promise();
-  private final Set<Integer> partitions = ConcurrentHashMap.newKeySet();
-  private volatile Map<RowId, ConsumerRecord> shown = new ConcurrentHashMap<>();
+  private volatile TableRows shown = new TableRows();
   private volatile @Nullable Listener listener;
 
   // Guarded by this.
@@ -89,19 +84,23 @@ public final class LiveTable {
     load();
   }
 
-  /** The row of a key, which is given as UTF-8. */
+  /**
+   * The row of a key that is UTF-8, or a string with an Avro or JSON schema.
+   *
+   * @throws StreamException KEY_IN_SEVERAL_PARTITIONS, as a lookup does; INVALID_REQUEST if the
+   *     keys have another schema
+   */
   public Optional<ConsumerRecord> get(String key) {
-    return get(key.getBytes(StandardCharsets.UTF_8));
+    return shown.get(key).map(LiveTable::withOwnPositions);
   }
 
-  /** The row of a key, as it is stored. */
+  /**
+   * The row of a key, as it is stored.
+   *
+   * @throws StreamException KEY_IN_SEVERAL_PARTITIONS, as a lookup does
+   */
   public Optional<ConsumerRecord> get(byte[] key) {
-    Map<RowId, ConsumerRecord> rows = shown;
-    return partitions.stream()
-        .map(partition -> rows.get(new RowId(partition, ByteBuffer.wrap(key))))
-        .filter(Objects::nonNull)
-        .findFirst()
-        .map(LiveTable::withOwnPositions);
+    return shown.get(key).map(LiveTable::withOwnPositions);
   }
 
   /**
@@ -113,17 +112,17 @@ public final class LiveTable {
         new AbstractCollection<ConsumerRecord>() {
           @Override
           public Iterator<ConsumerRecord> iterator() {
-            return shown.values().stream().map(LiveTable::withOwnPositions).iterator();
+            return shown.all().stream().map(LiveTable::withOwnPositions).iterator();
           }
 
           @Override
           public int size() {
-            return shown.size();
+            return shown.all().size();
           }
 
           @Override
           public Spliterator<ConsumerRecord> spliterator() {
-            return shown.values().stream().map(LiveTable::withOwnPositions).spliterator();
+            return shown.all().stream().map(LiveTable::withOwnPositions).spliterator();
           }
         });
   }
@@ -153,7 +152,7 @@ public final class LiveTable {
       return Future.failedFuture(ClientExceptions.closed("table"));
     } else if (!wanted.equals(query)) {
       query = wanted;
-      shown.values().removeIf(row -> !wanted.includes(row.keyText()));
+      shown.retain(wanted::includes);
       load();
     }
     return ready();
@@ -237,7 +236,7 @@ public final class LiveTable {
   private final class Load implements TableListener {
     private final TableQuery wanted;
     private @Nullable Consumer consumer;
-    private Map<RowId, ConsumerRecord> rows = new ConcurrentHashMap<>();
+    private TableRows rows = new TableRows();
     private @Nullable Throwable lastError;
     private boolean hasFailed;
 
@@ -278,10 +277,7 @@ public final class LiveTable {
         if (key == null || !isCurrent()) {
           return;
         }
-        partitions.add(row.partition());
-        RowId id = new RowId(row.partition(), key);
-        ConsumerRecord before = row.value() == null ? rows.remove(id) : rows.put(id, row);
-        isChange = rows == shown && (before != null || row.value() != null);
+        isChange = rows.apply(row) && rows == shown;
       }
       if (isChange) {
         tell(each -> each.onChange(withOwnPositions(row)));
@@ -292,7 +288,7 @@ public final class LiveTable {
     public void onReset() {
       synchronized (LiveTable.this) {
         if (isCurrent()) {
-          rows = new ConcurrentHashMap<>();
+          rows = new TableRows();
           beginLoading();
         }
       }
@@ -344,7 +340,7 @@ public final class LiveTable {
         }
         hasFailed = true;
         if (failure instanceof StreamException refusal && WITHDRAWALS.contains(refusal.code())) {
-          shown = new ConcurrentHashMap<>();
+          shown = new TableRows();
         }
         var _ = close();
         pending = takeReady(Future.failedFuture(failure));

@@ -6,16 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.client.AsyncSchemaRegistry;
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.HistoryQuery;
+import io.millrace.client.LiveTable;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ProcessOptions;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.SchemaDefinition;
 import io.millrace.client.SchemaRegistry;
+import io.millrace.client.SendCondition;
+import io.millrace.client.SendOutcome;
 import io.millrace.client.Serde;
 import io.millrace.client.Subscription;
+import io.millrace.client.TableQuery;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.TopicName;
 import io.millrace.testing.Await;
 import io.millrace.testing.LogLines;
 import io.millrace.testing.LossyProxy;
@@ -345,5 +351,46 @@ final class AvroClientsIT {
           .isLessThan(Duration.ofSeconds(10));
       assertThat(ByteBuffer.wrap(bytes).getInt(1)).isEqualTo(id);
     }
+  }
+
+  @Test
+  void shouldFindAndReplaceAKeyWithASchemaByItsText() throws Exception {
+    // given
+    MillraceClient millrace = client(broker.address(Listener.TCP));
+    await(
+        millrace
+            .admin()
+            .createTopic(new TopicName("people"), 6, Map.of("key.index.enable", "true"), false));
+    SchemaRegistry registry = overHttp("");
+    registry.register("people-key", SchemaDefinition.avro("\"string\""));
+    Producer producer = millrace.producer();
+    long offset =
+        await(
+                producer.send(
+                    ProducerRecord.of(
+                        "people", "ann", registry.keys(String.class), "old", Serde.text())))
+            .offset();
+    List<ProducerRecord> update = List.of(ProducerRecord.ofText("people", "ann", "new"));
+
+    // when
+    SendOutcome asNew =
+        await(producer.sendIf(SendCondition.keyOffset(SendCondition.ABSENT), update));
+    SendOutcome asRead = await(producer.sendIf(SendCondition.keyOffset(offset), update));
+
+    // then
+    assertThat(asNew).isInstanceOf(SendOutcome.Conflict.class);
+    assertThat(asRead).isInstanceOf(SendOutcome.Written.class);
+    assertThat(await(producer.latest("people", "ann")))
+        .map(ConsumerRecord::valueText)
+        .contains("new");
+    assertThat(await(producer.latest("people", "bob"))).isEmpty();
+    assertThat(await(millrace.consumer().history(HistoryQuery.of("people", "ann"))).records())
+        .map(ConsumerRecord::valueText)
+        .containsExactly("new", "old");
+    LiveTable table = millrace.table(TableQuery.of("people").keys(List.of("ann")));
+    await(table.ready());
+    assertThat(table.rows()).hasSize(1);
+    assertThat(table.get("ann")).map(ConsumerRecord::valueText).contains("new");
+    await(millrace.close());
   }
 }

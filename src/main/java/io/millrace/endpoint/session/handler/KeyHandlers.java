@@ -89,12 +89,20 @@ final class KeyHandlers {
     TopicImage topic = access.requireTopic(READ, message.getTopic());
     KeyLookup lookup =
         new KeyLookup(loop, access, topic, message.getSelect(), message.getTimeoutMs());
+    RecordEncoder encoder = new RecordEncoder(loop, access, topic);
+    ByteBuffer key = message.getKey();
     Request request = beginLookup(session, message, frame, topic);
     frame.retain();
     request.answer(
         lookup
             .readAs(session.streams().takeSchemaVersion(message))
-            .compose(begun -> lookup.find(message.getKey(), message.getPartition())),
+            .compose(begun -> lookup.find(key, message.getPartition()))
+            .compose(
+                found ->
+                    found.isEmpty() && encoder.lacksSchema(key, List.of())
+                        ? encoder.find(
+                            lookup, key, /* mayBeStoredBytes= */ true, message.getPartition())
+                        : Future.succeededFuture(found)),
         found ->
             found.isEmpty()
                 ? new LatestReply(message.getRequestId(), -1, -1L, -1L, null, List.of())
@@ -180,9 +188,10 @@ final class KeyHandlers {
     ByteBuffer key = ByteBuffer.wrap(Buffers.toArray(message.getKey()));
     Request request = beginLookup(session, sent, frame, topic);
     Future<?> versioned = read.readAs(session.streams().takeSchemaVersion(sent));
+    RecordEncoder encoder = new RecordEncoder(session.loop(), access, topic);
     if (message.getDecode()) {
       request.answer(
-          new RecordEncoder(session.loop(), access, topic)
+          encoder
               .withKey(all, key, /* mayBeStoredBytes= */ false)
               .compose(versioned::map)
               .compose(read::read)
@@ -192,8 +201,12 @@ final class KeyHandlers {
                           .map(json -> historyReply(message, page, List.of(), json))),
           reply -> reply);
     } else {
+      Future<Query> ofKey =
+          encoder.lacksSchema(key, List.of())
+              ? encoder.withKey(all, key, /* mayBeStoredBytes= */ true)
+              : Future.succeededFuture(all.withStoredKeys(List.of(key), List.of(key)));
       request.answer(
-          versioned.map(all.withStoredKeys(List.of(key), List.of(key))).compose(read::read),
+          ofKey.compose(versioned::map).compose(read::read),
           page -> historyReply(message, page, page.records(), List.of()));
     }
   }

@@ -104,15 +104,19 @@ public final class ConditionalRequest {
     if (message.getIfEndOffset() != null) {
       session.routing.onWriteIfEndOffset(topic, records);
     }
-    KeyPartitions keys = new KeyPartitions(loop, topic, isNamed ? List.of() : records, true);
-    Promise<Boolean> turn = Promise.promise();
-    turn.future()
-        .map(
-            isMoved -> {
-              access.requireStill(WRITE, TOPIC, message.getTopic());
-              PlainPart part = isMoved ? onlyPart(newPart) : usual;
-              part.require(guarded(condition, keys));
-              return part;
+    takeStoredKey(deadlineNanos)
+        .compose(
+            isRekeyed -> {
+              KeyPartitions keys =
+                  new KeyPartitions(loop, topic, isNamed ? List.of() : records, true);
+              return turn(keys, deadlineNanos, done.future())
+                  .map(
+                      isMoved -> {
+                        access.requireStill(WRITE, TOPIC, message.getTopic());
+                        PlainPart part = isMoved || isRekeyed ? onlyPart(newPart) : usual;
+                        part.require(guarded(condition, keys));
+                        return part;
+                      });
             })
         .onSuccess(part -> producers.add(topic, part, messageId))
         .onFailure(
@@ -121,12 +125,36 @@ public final class ConditionalRequest {
               request.fail(cause);
               done.tryFail(cause);
             });
+  }
+
+  /** Completes when the records may be passed on, with whether they were given a partition. */
+  private Future<Boolean> turn(KeyPartitions keys, long deadlineNanos, Future<?> done) {
     KeyedWrites keyed = session.streams().writes;
-    if (keyed.concerns(topic)) {
-      keyed.add(List.of(keys), deadlineNanos, done.future(), turn);
-    } else {
-      turn.complete(false);
+    return keyed.concerns(topic)
+        ? Future.future(turn -> keyed.add(List.of(keys), deadlineNanos, done, turn))
+        : Future.succeededFuture(false);
+  }
+
+  /**
+   * Replaces a key that lacks its schema by the form in which it is stored, as a lookup finds it.
+   * The condition would otherwise take the row for absent. Completes with whether it has changed.
+   */
+  private Future<Boolean> takeStoredKey(long deadlineNanos) {
+    List<PlainRecord> records = message.getRecords();
+    ByteBuffer key = records.getFirst().getKey();
+    RecordEncoder encoder = new RecordEncoder(loop, access, topic);
+    if (message.getIfKeyOffset() == null
+        || !encoder.lacksSchema(key, PlainBatch.headers(records.getFirst()))) {
+      return Future.succeededFuture(false);
     }
+    return encoder
+        .storedKey(key, deadlineNanos)
+        .map(
+            stored -> {
+              records.forEach(record -> record.put("key", stored));
+              WrittenKeys.requireTopic(access, message.getTopic(), records);
+              return !stored.equals(key);
+            });
   }
 
   /**

@@ -17,6 +17,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
 import io.millrace.schema.format.SchemaPrefix;
 import io.vertx.core.Future;
@@ -186,7 +187,10 @@ public final class RecordEncoder {
             .anyMatch(one -> one.getKey() != null && (!hasSchema || one.getValue() == null));
     return (needsAllSchemas ? loop.readSchemas() : Future.<Void>succeededFuture())
         .compose(read -> new Encoding(records, schemaId).run())
-        .compose(all -> storedForms(all, deadlineNanos).map(stored -> withStoredKeys(all, stored)));
+        .compose(
+            all ->
+                storedForms(all.stream().map(Encoded::key).toList(), deadlineNanos)
+                    .map(stored -> withStoredKeys(all, stored)));
   }
 
   private List<PlainRecord> withStoredKeys(List<Encoded> all, Stored stored) {
@@ -327,9 +331,8 @@ public final class RecordEncoder {
     }
   }
 
-  private Future<Stored> storedForms(List<Encoded> records, long deadlineNanos) {
-    List<KeyForms> keys =
-        records.stream().map(Encoded::key).filter(key -> key.usable().size() > 1).toList();
+  private Future<Stored> storedForms(List<KeyForms> wanted, long deadlineNanos) {
+    List<KeyForms> keys = wanted.stream().filter(key -> key.usable().size() > 1).toList();
     if (keys.isEmpty() || !topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
       return Future.succeededFuture(Stored.NONE);
     }
@@ -463,5 +466,30 @@ public final class RecordEncoder {
   /** Whether the topic's keys have a schema that is not deleted. */
   public boolean encodesKeys() {
     return schemas.keyVersions(topic.name()).stream().anyMatch(version -> !version.deleted());
+  }
+
+  /** Whether a key is given without the schema that the topic's keys have. */
+  public boolean lacksSchema(ByteBuffer key, List<RecordHeader> headers) {
+    return !SchemaPrefix.isOfKey(headers, key) && encodesKeys();
+  }
+
+  /**
+   * The bytes under which the index has a key that is given as for {@link #find}, or its tombstone.
+   * They are the given ones if those are stored, or if the key is new.
+   */
+  Future<ByteBuffer> storedKey(ByteBuffer key, long deadlineNanos) {
+    return formsToRead(key)
+        .compose(
+            forms ->
+                storedForms(List.of(forms), deadlineNanos)
+                    .map(
+                        stored ->
+                            stored.all().contains(key)
+                                ? key
+                                : stored
+                                    .among(forms, forms.usable())
+                                    .findFirst()
+                                    .or(() -> stored.deletedForm(forms))
+                                    .orElse(key)));
   }
 }
