@@ -10,5 +10,5 @@ read -ra flags <<<"${MAVEN_FLAGS:-}"
 first=${STORIES_SEED:-$(date +%s)}
 echo "stories: from seed $first"
 # The limits are only there to end a JVM that hangs.
-mvn --batch-mode --no-transfer-progress "${flags[@]}" test -Dtest=StoriesIT -Dmillrace.stories.table.every=16 -Dmillrace.stories.seed="$first" \
+mvn --batch-mode --no-transfer-progress "${flags[@]}" test -Dtest=StoriesIT -Dmillrace.stories.table.every=16 -Dmillrace.stories.moves=true -Dmillrace.stories.seed="$first" \
   -Dmillrace.stories.count="${STORIES:-2000}" -Dtest.timeout.seconds=28800 -Djunit.jupiter.execution.timeout.test.method.default="8 h"

@@ -134,13 +134,33 @@ assert.equal(tokens.length, 0);
 
 // Each user has its own ids, and so has each subject of its tickets.
 assert.equal((await pay(withToken))[0].duplicate, false);
+const backend = new Millrace(url, { user, password });
+const permissions = [{ topic: 'payments', operations: ['write'] }];
 for (const [subject, isDuplicate] of [['ann', false], ['bob', false], ['ann', true]]) {
-  const body = JSON.stringify({ subject, topics: ['payments'], operations: ['write'] });
-  const { ticket } = await (await fetch(`${url}/v1/tickets`, { method: 'POST', headers, body })).json();
-  const page = new Millrace(url, { ticket });
+  using page = new Millrace(url, { ticket: await backend.issueTicket({ subject, permissions }) });
   assert.equal((await pay(page))[0].duplicate, isDuplicate);
-  page.close();
 }
+
+// A backend ends one ticket, or those of a subject.
+const payWith = async (ticket) => {
+  using page = new Millrace(url, { ticket });
+  return await pay(page).then(() => 'paid', () => page.connectionState);
+};
+for (const [issuer, subject] of [[backend, 'eve/1 & 2'], [withToken, 'joe']]) {
+  const tickets = [await issuer.issueTicket({ subject, permissions, seconds: 60 }), await issuer.issueTicket({ subject, permissions })];
+  await issuer.endTickets({ ticket: tickets[0] });
+  await issuer.endTickets({ ticket: tickets[0] });
+  assert.deepEqual(await Promise.all(tickets.map(payWith)), ['closed', 'paid']);
+  await issuer.endTickets({ subject });
+  assert.equal(await payWith(tickets[1]), 'closed');
+}
+for (const restriction of [{ keyPrefixes: undefined }, { where: null }, { keyPrefix: ['a'] }, { keyprefixes: undefined }]) {
+  await assert.rejects(backend.issueTicket({ permissions: [{ ...permissions[0], ...restriction }] }), TypeError);
+}
+await assert.rejects(backend.issueTicket({ permissions, seconds: 0 }), { name: 'INVALID_REQUEST' });
+for (const target of [{}, { subject: undefined }, { subject: 'a', ticket: 'b' }]) await assert.rejects(backend.endTickets(target), TypeError);
+await assert.rejects(backend.endTickets({ ticket: 'none' }), { name: 'AUTHENTICATION_FAILED' });
+backend.close();
 withToken.close();
 
 // Who may not log in is told so.

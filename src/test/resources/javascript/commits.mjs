@@ -100,7 +100,18 @@ await until(() => member.reader.positions.length);
 const [latest] = await millrace.send('rows', [{ value: '50' }]);
 await member.read();
 member.reader.close();
-assert.equal(await join('c', { start: undefined }).read(), latest.offset, 'a group that begins at the end keeps that start');
+member = join('c', { start: undefined });
+assert.equal(await member.read(), latest.offset, 'a group that begins at the end keeps that start');
+member.reader.close();
+await millrace.send('rows', [{ value: '51' }]);
+member = join('c', { start: undefined, offsets: [{ topic: 'rows', partition: 0, offset: latest.offset + 1n }] });
+assert.equal(await member.read(), latest.offset + 1n, 'a member that has never committed continues at its own offsets');
+member.reader.close();
+
+member = join('stopped', { autoCommit: true });
+await member.read(3);
+await Promise.all([member.reader.stop(), assert.rejects(member.read())]);
+assert.equal(await join('stopped').read(), 3n, 'a stop commits the record in hand');
 
 member = join('d', { autoCommit: true, autoCommitIntervalMs: 0 });
 await member.read(50);

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { setImmediate as turn } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { stayIn } from '../../../main/resources/io/millrace/javascript/rooms.js';
-import { pass, should, states } from './scripted.mjs';
+import { pass, should, states, warnings } from './scripted.mjs';
 
 const stream = { streamId: 1, topic: 't', topicId: 'AAAA', partition: 0 };
 const at = (type, nextOffset) => ({ type, streamId: 1, memberEpoch: 1, positions: [{ ...stream, nextOffset, leaderEpoch: 0 }] });
@@ -181,7 +181,7 @@ await should('join again before the records that the application has not committ
   assert.equal((await loop.next()).value.offset, 5n);
 });
 
-await should('give results that JSON.stringify accepts, and that can be sent on', async ({ client, last, welcome, tell, answer }) => {
+await should('give results that JSON.stringify accepts, and that can be sent on', async ({ client, sent, last, welcome, tell, answer }) => {
   const told = [];
   const reader = client.subscribe({ topics: ['t'], group: 'g', autoCommit: false, onGap: (gap) => told.push(gap), onErased: (erasure) => told.push(erasure) });
   const worker = client.work({ topics: ['t'], group: 'q' });
@@ -202,9 +202,104 @@ await should('give results that JSON.stringify accepts, and that can be sent on'
     erase: [client.erase('t', { key: 'k' }), { markers: [{ partition: 0, offset: '2' }] }],
     describeErasure: [client.describeErasure('t', 'id'), { copies: [{ untilMs: '2' }] }],
   };
+  for (const { type, requestId } of [...sent]) if (type === 'getMetadata') tell({ requestId, topics: [{ partitions: [{}] }] });
   for (const [type, [call, reply]] of Object.entries(calls)) {
     await answer(type, reply);
     assert.match(JSON.stringify(await call), /"(offset|actualOffset|untilMs)":"2"/);
   }
   assert.deepEqual(last('produceWithId').records, last('produceIf').records);
+});
+
+for (const group of [{}, { group: 'g', autoCommit: false }]) {
+  await should(`step back before a record whose loop throws, ${group.group ? 'in' : 'without'} a group`, async ({ client, welcome, tell }) => {
+    const reader = client.subscribe({ topics: ['t'], ...group });
+    welcome();
+    for (const message of [at(group.group ? 'assigned' : 'subscribed', 0), records(0, 1, 2)]) tell(message);
+    let tokenAfterFirst;
+    await assert.rejects(async () => {
+      for await (const { offset } of reader) {
+        assert.equal(reader.positions[0].offset, offset + 1n);
+        if (offset === 1n) throw new RangeError();
+        tokenAfterFirst = reader.resumeToken;
+      }
+    }, RangeError);
+    assert.deepEqual([reader.positions[0].offset, reader.resumeToken], [1n, tokenAfterFirst]);
+  });
+}
+
+const marker = { ...records(0), records: [{ ...fieldsOf(0), erased: { offset: '0' } }] };
+for (const [name, message] of [['onGap', { type: 'gap', ...stream, fromOffset: '0', toOffset: '5', cause: 'retention' }], ['onErased', marker]]) {
+  await should(`not pass what ${name} has thrown at`, async ({ client, welcome, tell }) => {
+    const reader = client.subscribe({ topics: ['t'], [name]: () => assert.fail('down') });
+    welcome();
+    for (const each of [at('subscribed', 0), message]) tell(each);
+    await assert.rejects(reader[Symbol.asyncIterator]().next(), /down/);
+    assert.equal(reader.positions[0].offset, 0n);
+  });
+}
+
+await should('stop by finishing and committing the record in hand', async ({ client, sent, welcome, tell, answer }) => {
+  const reader = client.subscribe({ topics: ['t'], group: 'g' });
+  const loop = reader[Symbol.asyncIterator]();
+  welcome();
+  for (const message of [at('assigned', 0), records(0, 1, 2), records(3)]) tell(message);
+  await loop.next();
+  const stopped = states(reader.stop());
+  await pass(1_000);
+  assert.deepEqual([stopped, sent.at(-1).type], [['waiting'], 'subscribe']);
+  const end = loop.next();
+  await turn();
+  assert.deepEqual([stopped, sent.at(-1).offsets], [['waiting'], [{ topic: 't', partition: 0, offset: '1' }]]);
+  await answer('commit', { type: 'committed', offsets: [] });
+  assert.deepEqual([stopped, (await end).done, sent.slice(-3).map(({ type }) => type)], [['done'], true, ['subscribe', 'commit', 'unsubscribe']]);
+});
+
+await should('stop at once without a record in hand', async ({ client }) => {
+  const reader = client.subscribe({ topics: ['t'], group: 'g' });
+  const next = reader[Symbol.asyncIterator]().next();
+  await reader.stop();
+  assert.equal((await next).done, true);
+});
+
+await should('give up a stop that its own loop awaits', async ({ client, last, welcome, tell }) => {
+  const reader = client.subscribe({ topics: ['t'], group: 'g', maxPollIntervalMs: 1_000 });
+  welcome();
+  for (const message of [at('assigned', 0), records(0)]) tell(message);
+  await reader[Symbol.asyncIterator]().next();
+  const stopped = states(reader.stop());
+  await pass(1_000);
+  assert.deepEqual([stopped, last('commit').offsets[0].offset], [['done'], '0']);
+  assert.match(warnings[0], /without await/);
+});
+
+await should('close what a block has declared with using', async ({ client, sent, welcome, answer }) => {
+  welcome();
+  {
+    using _reader = client.subscribe({ topics: ['t'] });
+    await using _table = client.table('t');
+    using _worker = client.work({ topics: ['t'], group: 'q' });
+  }
+  await turn();
+  assert.equal(new Set(sent.filter(({ type }) => /unsubscribe|leave/i.test(type)).map(({ streamId }) => streamId)).size, 3);
+  const block = (async () => {
+    await using owned = client;
+    owned.send('t', [{ value: 'v' }], { ifEndOffset: 0 });
+  })();
+  await pass(0);
+  assert.equal(client.connectionState, 'connected', 'its send is under way');
+  await answer('produceIf', { results: [] });
+  await pass(0);
+  await block;
+  assert.equal(client.connectionState, 'closed');
+});
+
+await should('log once that it cannot connect', async ({ client, reconnect, lose }) => {
+  client.subscribe({ topics: ['t'] });
+  await reconnect();
+  for (let attempts = 0; attempts < 4; attempts++) {
+    lose();
+    assert.equal(warnings.length, Math.min(attempts, 1));
+    await pass(10_000);
+  }
+  assert.match(warnings[0], /no connection.*cannot connect/);
 });

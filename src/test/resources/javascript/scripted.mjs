@@ -64,15 +64,16 @@ export async function should(name, body, options = {}) {
     tell({ requestId: last(type).requestId, ...reply });
     await turn();
   };
+  const lose = () => socket.onclose({ code: 1006 });
   const reconnect = async () => {
-    socket.onclose({ code: 1006 });
+    lose();
     await pass(100);
     welcome();
     await turn();
   };
   console.log(`should ${name}`);
   try {
-    await body({ client, sent, last, welcome, answer, tell, reconnect, greet: () => socket.onopen() });
+    await body({ client, sent, last, welcome, answer, tell, lose, reconnect, greet: () => socket.onopen() });
     client.close();
     assert.equal(timers.size, 0, 'a timer would keep Node alive');
   } catch (error) {

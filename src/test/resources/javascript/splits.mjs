@@ -42,6 +42,14 @@ for (const [topic, forward] of Object.entries(ways)) {
   assert.deepEqual(places(await read(topic, 40)), places(expected), topic);
 }
 
+// In a topic of rows, a key has to meet its row. Only the topic's own record names its partition.
+for (const [topic, settings] of Object.entries({ compacted: { 'cleanup.policy': 'compact' }, indexed: { 'key.index.enable': 'true' } })) {
+  await call('POST', topic, { partitions: 3, settings });
+  assert.deepEqual((await millrace.send(topic, consumed)).map(({ partition }) => partition), consumed.map(({ key }) => hashed.get(key)), topic);
+  const elsewhere = (hashed.get(consumed[0].key) + 1) % 3;
+  assert.equal((await millrace.send(topic, [{ ...consumed[0], topic, partition: elsewhere }]))[0].partition, elsewhere, topic);
+}
+
 // Sends keep their order while one of them waits for the partition count.
 await call('POST', 'archive', { partitions: 1 });
 await Promise.all(consumed.map((record) => millrace.send('archive', [record])));

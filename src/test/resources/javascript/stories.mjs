@@ -1,5 +1,7 @@
-// The applications of StoriesIT. Each line of the input is a call of Application.java or TableApplication.java, and each line of the output a result or an event.
+// The applications of StoriesIT. Each line of the input is a call of Application.java, TableApplication.java or Instance.java, and each line of the output a result or an event.
+import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { setImmediate as turn } from 'node:timers/promises';
 import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
 
 const tell = (...parts) => console.log(JSON.stringify(parts));
@@ -16,6 +18,7 @@ class Application {
   #iterator;
   #loop;
   #table;
+  #inHand = null;
   #isStopping = false;
 
   constructor(id) {
@@ -58,9 +61,11 @@ class Application {
   async #read() {
     for (;;) {
       while (this.#allowed <= 0 && !this.#isStopping) await new Promise((wake) => (this.#wake = wake));
+      this.#inHand = null;
       const { done, value: record } = await this.#iterator.next();
       if (done) return this.#isStopping || tell('end', this.#id, 'the loop is done');
       this.#allowed--;
+      this.#inHand = record;
       tell('record', this.#id, record.topic, record.partition, Number(record.offset), record.key, record.value);
     }
   }
@@ -95,7 +100,10 @@ class Application {
 
   async stop(way) {
     this.#isStopping = true;
-    if (way === 'CLOSE_READER') this.#reader.close();
+    const unhandled = ['RETURN', 'THROW'].includes(way) && !this.#settings.group && this.#inHand;
+    if (unhandled) tell('unhandled', this.#id, unhandled.topic, unhandled.partition, Number(unhandled.offset));
+    if (way === 'FINISH') this.#reader.stop();
+    else if (way === 'CLOSE_READER') this.#reader.close();
     else if (way === 'CLOSE_CLIENT') this.close();
     else if (way === 'RETURN') await this.#iterator.return();
     else await this.#iterator.throw('stopped').catch((thrown) => thrown === 'stopped' || Promise.reject(thrown));
@@ -136,10 +144,81 @@ class Application {
   }
 }
 
+/** The values whose first attempt has failed. */
+const failed = new Set();
+
+class Instance {
+  #id;
+  #client;
+  #role;
+  #source;
+  #done;
+  #isLeaving = false;
+
+  constructor(id) {
+    this.#id = id;
+  }
+
+  join(addresses, role) {
+    this.#client = new Millrace(addresses.map((address) => `http://${address}`));
+    this.#role = role;
+    if (role.kind === 'QUEUE') {
+      this.#source = this.#client.work({ group: role.topic, topics: [role.topic], concurrency: 3, backoffMs: 10, onError() {} }, (job) => this.#handle(job));
+    }
+    this.#done = (this.#source?.done ?? this.#read()).then(() => this.#isLeaving || Promise.reject(new Error('its loop is done')));
+    this.#done = this.#done.catch((error) => tell('broken', this.#id, String(error)));
+  }
+
+  async #handle({ topic, partition, offset, value }) {
+    await turn();
+    const name = `${topic} ${value}`;
+    if (value.endsWith('!') && !failed.has(name)) {
+      failed.add(name);
+      throw new RangeError('the story lets this handler fail');
+    }
+    tell('handled', this.#id, this.#role.name, partition, Number(offset));
+  }
+
+  /** After a failure it subscribes again, as a supervisor would. */
+  async #read() {
+    const { kind, topic, where } = this.#role;
+    let offsets = this.#role.offsets.map((offset, partition) => ({ topic, partition, offset }));
+    while (!this.#isLeaving) {
+      const start = kind === 'GROUP' ? { start: 'earliest', where } : { offsets, autoCommit: false };
+      this.#source = this.#client.subscribe({ topics: [topic], group: topic, creditRecords: 3, ...start });
+      try {
+        for await (const record of this.#source) await this.#handle(record);
+        return;
+      } catch (error) {
+        if (!(error instanceof RangeError)) throw error;
+        const { positions } = this.#source;
+        offsets = offsets.map((before) => positions.find(({ partition }) => partition === before.partition) ?? before);
+      }
+    }
+  }
+
+  async awaitJoined() {
+    while (this.#client.connectionState !== 'connected') await once(this.#client, 'connectionstatechange');
+    await this.#source.ready;
+  }
+
+  async leave() {
+    this.#isLeaving = true;
+    await this.#source.stop();
+    await this.#done;
+    this.#client.close();
+  }
+
+  close() {
+    this.#isLeaving = true;
+    this.#client.close();
+  }
+}
+
 const applications = new Map();
 
 async function run(callId, id, method, parameters) {
-  if (!applications.has(id)) applications.set(id, new Application(id));
+  if (!applications.has(id)) applications.set(id, new (method === 'join' ? Instance : Application)(id));
   try {
     tell('result', callId, await applications.get(id)[method](...parameters));
   } catch (error) {

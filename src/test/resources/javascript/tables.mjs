@@ -115,3 +115,17 @@ await should('end with its client, and refuse wrong options', async ({ client, l
   client.close();
   await assert.rejects(ready, { name: 'CLOSED' });
 });
+
+await should('fail for a key that is in several partitions, until one row is deleted', async ({ client, last, welcome, tell }) => {
+  welcome();
+  const table = client.table('t');
+  const { streamId } = last('subscribeFiltered');
+  await begin(tell, { streamId }, 'a=old', 'b=alone', true);
+  tell({ type: 'records', streamId, ...log, partition: 3, records: [{ offset: '0', timestampMs: '1', key: 'a', value: 'new' }], nextOffset: 1, creditRecords: 1, creditBytes: 1 });
+  await turn();
+  assert.throws(() => table.get('a'), { name: 'KEY_IN_SEVERAL_PARTITIONS', message: /\[0, 3]/ });
+  assert.equal(table.get('b').value, 'alone');
+  await serve(tell, { streamId }, 'a');
+  assert.equal(table.get('a').value, 'new');
+  table.close();
+});

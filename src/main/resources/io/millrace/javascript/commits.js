@@ -1,4 +1,4 @@
-/** The commits of a group member with `autoCommit: false`. */
+/** The commits that a group member waits for: those of `autoCommit: false`, and the last one of a stop. */
 import { MillraceError } from './errors.js';
 
 const COMMIT_RETRY_MS = 100;

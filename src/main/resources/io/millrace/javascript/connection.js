@@ -11,6 +11,9 @@ import { Tickets, describeTicket, isReissued, personOf } from './tickets.js';
 const RETRY_MS = 100;
 const RETRY_MAX_MS = 10_000;
 
+/** The time without a connection after which a failed attempt is logged, once. */
+const WARN_MS = 5_000;
+
 /** The clients of a lost node come as a crowd, whose handshakes are slow. So a reconnect waits up to this long before it starts a second one. */
 const CROWD_STAGGER_MS = 6_000;
 
@@ -72,6 +75,9 @@ export class Connection {
   #isStarted = false;
   #wasConnected = false;
   #failures = 0;
+
+  /** The time from which a failure is logged; Infinity once one was. */
+  #warnAtMs = Infinity;
 
   /** The connections in a row that a full node has ended after its welcome. */
   #dismissals = 0;
@@ -148,6 +154,7 @@ export class Connection {
     if (!this.#urls) return void this.end(new TypeError('a relative address works only in a page; on a server, give the client an absolute one'));
     if (!this.#urls.length) return void this.end(new TypeError('the list of addresses is empty'));
     for (const [type, listener] of this.#pageEvents) globalThis.addEventListener?.(type, listener);
+    this.#warnAtMs = performance.now() + WARN_MS;
     this.#connect();
   }
 
@@ -183,6 +190,14 @@ export class Connection {
     this.#streams.set(streamId, owner);
     if (this.#welcomed) owner.open();
     return owner;
+  }
+
+  /** The address of the node that has accepted the client, and the header with the same credentials; null without a connection. */
+  get login() {
+    if (!this.#socket) return null;
+    const { user, password } = this.#options;
+    const authorization = user === undefined ? this.#ticket && `Bearer ${this.#ticket}` : `Basic ${new TextEncoder().encode(`${user}:${password}`).toBase64()}`;
+    return { url: this.#socket.url, authorization };
   }
 
   /** Resolves when the broker has accepted a ticket that was fetched after this call. */
@@ -425,6 +440,7 @@ export class Connection {
     // A token that cannot replace the last one may still open a connection of its own.
     const isFinal = (FINAL_CODES.includes(code) && !this.#renewal && !isRevoked) || (code === EXPIRED && !this.#tickets);
     if (this.#socket) {
+      this.#warnAtMs = performance.now() + WARN_MS;
       this.#addresses.putLast(this.#socket.url);
       this.#dismissals = code === NODE_FULL || error.name === 'THROTTLED' ? this.#dismissals + 1 : 0;
     }
@@ -440,7 +456,10 @@ export class Connection {
     this.#owner.onDisconnected();
     this.#retry = setTimeout(() => this.#connect(), backoffDelayMs(RETRY_MS, RETRY_MAX_MS, ++this.#failures + this.#dismissals));
     this.#setState(globalThis.navigator?.onLine === false ? 'offline' : 'reconnecting');
-    this.#options.onDisconnected?.(error);
+    if (this.#options.onDisconnected) return void this.#options.onDisconnected(error);
+    if (performance.now() < this.#warnAtMs) return;
+    this.#warnAtMs = Infinity;
+    console.warn(`millrace: there is no connection, and the client keeps trying: ${error?.message ?? error}`);
   }
 
   /** @param {object} message */

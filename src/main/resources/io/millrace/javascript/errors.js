@@ -4,9 +4,10 @@ export class MillraceError extends Error {
   /**
    * @param {string} name
    * @param {string} message
+   * @param {unknown} [cause]
    */
-  constructor(name, message, retriable = false) {
-    super(message);
+  constructor(name, message, retriable = false, cause = undefined) {
+    super(message, cause === undefined ? undefined : { cause });
     this.name = name;
     this.retriable = retriable;
   }

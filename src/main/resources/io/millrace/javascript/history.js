@@ -58,8 +58,8 @@ export function toCursor(clusterId, positions) {
   const topics = [...new Set(positions.map(({ topicId }) => topicId))].map((id) => {
     const own = positions.filter(({ topicId }) => topicId === id);
     const partitions = own.flatMap(({ partition, nextOffset, leaderEpoch = -1 }) => [partition, nextOffset, leaderEpoch + 1].flatMap(varint));
-    return [...codes(atob(id.replaceAll('-', '+').replaceAll('_', '/'))), ...varint(own.length), ...partitions];
+    return [...Uint8Array.fromBase64(id, { alphabet: 'base64url' }), ...varint(own.length), ...partitions];
   });
   const bytes = [TOKEN_VERSION, clusterId.length, ...codes(clusterId), ...varint(topics.length), ...topics.flat()];
-  return btoa([...bytes, ...crc32c(bytes)].map((byte) => String.fromCharCode(byte)).join('')).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  return Uint8Array.from([...bytes, ...crc32c(bytes)]).toBase64({ alphabet: 'base64url', omitPadding: true });
 }

@@ -8,7 +8,7 @@
 export const isUint8Array = (value) => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === 'Uint8Array';
 
 /** @type {(bytes: Uint8Array) => string} */
-export const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+export const toBase64 = (bytes) => bytes.toBase64();
 
 /** @type {(result: object) => object} */
 const toSaved = (result) => Object.fromEntries(Object.entries(result).map(([name, value]) => {

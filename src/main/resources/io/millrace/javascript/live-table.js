@@ -103,7 +103,10 @@ export class LiveTable extends EventTarget {
   /** @param {string | Uint8Array} key */
   get(key) {
     const ids = Array.from(this.#partitions, (partition) => rowId(partition, typeof key === 'string' ? key : Uint8Array.from(key)));
-    return ids.map((id) => this.#shown().get(id)).find(Boolean);
+    const found = ids.flatMap((id) => this.#shown().get(id) ?? []);
+    if (found.length < 2) return found[0];
+    const partitions = found.map(({ partition }) => partition).sort((one, other) => one - other).join(', ');
+    throw new MillraceError('KEY_IN_SEVERAL_PARTITIONS', `the key is in the partitions [${partitions}] of '${this.#topic}', since its writers chose them differently; rows has each`);
   }
 
   /** @param {string[] | null} keys */
@@ -126,6 +129,10 @@ export class LiveTable extends EventTarget {
     this.#keep();
     this.#stop();
     this.#settle?.(new MillraceError('CLOSED', 'the table was closed before it was complete'));
+  }
+
+  [Symbol.dispose]() {
+    this.close();
   }
 
   /** Vue puts no proxy, which lacks the private fields, around an object with a tag. */

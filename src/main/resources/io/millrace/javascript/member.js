@@ -39,6 +39,9 @@ export class GroupMember {
   /** @type {Map<string, string[]>} The ancestors of the partitions that a split has created. */
   #ancestors = new Map();
 
+  /** The commits that somebody waits for. */
+  #commits;
+
   /** @type {ManualCommits | null} Null unless only the application commits. */
   manual = null;
 
@@ -59,8 +62,8 @@ export class GroupMember {
     this.#positions = positions;
     this.#send = send;
     this.#memberId = options.instanceId ? null : randomId();
-    if (autoCommit) return;
-    this.manual = new ManualCommits({ request, timeoutMs, mayCommit: (position) => this.#mayCommit(position), onCommitted: (reply) => this.onCommitted(reply) });
+    this.#commits = new ManualCommits({ request, timeoutMs, mayCommit: (position) => this.#mayCommit(position), onCommitted: (reply) => this.onCommitted(reply) });
+    if (!autoCommit) this.manual = this.#commits;
   }
 
   /** The positions at which its last connection ended, in the partitions that it has not got back. */
@@ -88,7 +91,7 @@ export class GroupMember {
   }
 
   /**
-   * The part of a position that is processed for certain. A start counts as processed, since the group may commit it.
+   * The part of a position that is processed for certain. A start counts as processed.
    * @param {Position} position
    */
   #processedUpTo(position) {
@@ -120,8 +123,12 @@ export class GroupMember {
     return this.#positions.isBehind(key, position.offset) && position.offset >= (this.#committed.get(key) ?? Infinity);
   }
 
+  onSubscribed() {
+    this.#commits.onSubscribed();
+  }
+
   onDisconnected() {
-    this.manual?.onDisconnected();
+    this.#commits.onDisconnected();
     this.#releasing = [];
     this.#kept = new Map([...this.#kept, ...this.#positions.byKey]);
     this.#positions.byKey.clear();
@@ -149,11 +156,7 @@ export class GroupMember {
       this.#committed.set(key, start);
       this.#kept.delete(key);
     }
-    if (!this.manual || !positions.length) return;
-    this.manual.onAssigned();
-    // The group may have no offset yet, and its next member would then begin at a later end. This commit passes no record.
-    const offsets = positions.map((/** @type {Message} */ { topic, partition, nextOffset }) => ({ topic, partition, offset: nextOffset }));
-    if (this.#options.start !== 'earliest') this.#send({ type: 'commit', requestId: 0, offsets });
+    if (positions.length) this.#commits.onAssigned();
   }
 
   /** @param {Message} message */
@@ -213,8 +216,19 @@ export class GroupMember {
     this.#commit([...this.#positions.byKey.keys()]);
   }
 
+  /** Commits all that the loop has got, unless only the application commits. */
+  async commitProcessed() {
+    if (!this.manual) await this.#commits.commit([...this.kept, ...this.#positions.all]);
+  }
+
+  /** @param {Position} position of a record that the loop has not processed */
+  takeBack(position) {
+    const key = keyOf(position);
+    if ((this.#kept.get(key)?.offset ?? -1n) > position.offset) this.#kept.set(key, position);
+  }
+
   end() {
-    this.manual?.end();
+    this.#commits.end();
     // The record in hand may not be processed: the group continues with it.
     if (this.inHand) this.#commit([keyOf(this.inHand)]);
   }

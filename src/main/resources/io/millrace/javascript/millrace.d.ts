@@ -1,3 +1,5 @@
+/// <reference lib="esnext.disposable" />
+
 /** 64-bit numbers are bigint, so that they are exact. JSON.stringify writes those of the client's results as strings, and their bytes in base64. */
 export interface Position {
   topic: string;
@@ -84,7 +86,7 @@ export interface NewRecord {
   key?: Bytes;
   value: Bytes;
   headers?: Header[];
-  /** By default that of the key, as Kafka's clients choose it. A consumed record keeps its number only where the target has it. */
+  /** By default that of the key, as Kafka's clients choose it. A consumed record keeps its number only where the target has it, and not for a key in another compacted or indexed topic. */
   partition?: number | undefined;
   timestampMs?: bigint | number;
 }
@@ -135,6 +137,29 @@ export interface ErasureStatus {
   copies: { kind: string; description: string; untilMs: bigint | null }[];
 }
 
+/** The permissions of a ticket for a topic, or for a prefix that ends with an asterisk. Leave out a restriction to lift it; undefined is a TypeError. */
+export interface TicketPermission {
+  topic: string;
+  operations: ('read' | 'write' | 'write-all-keys' | 'describe' | 'describe-configs' | 'all')[];
+  keyPrefixes?: string[];
+  /** By default those of keyPrefixes. */
+  writeKeyPrefixes?: string[];
+  where?: string;
+  select?: string;
+}
+
+export interface TicketRequest {
+  permissions: TicketPermission[];
+  /** The application's name for the holder. */
+  subject?: string;
+  /** The lifetime: by default and at most 3,600. */
+  seconds?: number;
+  /** The subject's limits on each node, in bytes per second. */
+  producerByteRate?: number;
+  consumerByteRate?: number;
+  label?: string;
+}
+
 export interface EnterOptions {
   /** The name of a client that does not authenticate. Any other client appears as its ticket's subject, or as its user. */
   subject?: string | undefined;
@@ -166,7 +191,7 @@ export interface Options {
   password?: string;
   /** Shown in the descriptions of groups. */
   clientId?: string;
-  /** Called each time that there is no connection, with the reason; the client tries again by itself. */
+  /** Called each time that there is no connection, with the reason; the client tries again by itself. By default the reason is logged after 5 s. */
   onDisconnected?: (error: Error) => void;
   /** How long a call waits for a connection before it fails with the reason: by default 60,000. With 0 it waits for one attempt to connect. */
   maxBlockMs?: number;
@@ -184,7 +209,7 @@ export interface Subscription extends Partial<Versioning> {
   /** Instead of topics: a regular expression for their names. */
   pattern?: string;
   partitions?: number[];
-  /** A condition that records must meet: key = 'ATL' AND value.delay > 15. All members of a group need the same one. */
+  /** A condition that records must meet: key = 'ATL' AND value.delay > 15. In a group, a new one takes all partitions. */
   where?: string;
   /** Paths such as gate.name: each value is a JSON object with only these. */
   select?: string | string[];
@@ -248,7 +273,7 @@ export interface TableOptions extends Partial<Versioning> {
  * The current rows of a topic. It dispatches the event change, at most every 16 ms, when its rows, isLoading or error have changed. If it falls
  * behind, it gets only the latest record of each changed key.
  */
-export interface Table<Item = ReceivedRecord> extends EventTarget {
+export interface Table<Item = ReceivedRecord> extends EventTarget, Disposable {
   /** The latest record of each key and partition, in no particular order. Each change makes a new array. The last complete rows stay during a reload. */
   readonly rows: readonly Item[];
   /** Resolves when the rows are complete, and rejects with an error before that. Each reload, as after setKeys, makes a new promise. */
@@ -257,7 +282,7 @@ export interface Table<Item = ReceivedRecord> extends EventTarget {
   readonly isLoading: boolean;
   /** The reason why it is not current, such as a missing topic. It then has no rows, unless only its list was refused. The table retries automatically. A lost connection is no error. */
   readonly error: Error | null;
-  /** The row of a key. */
+  /** The row of a key. If several partitions have it, the error is KEY_IN_SEVERAL_PARTITIONS. */
   get(key: string | Uint8Array): Item | undefined;
   /** Loads the rows of other keys, or with null of all. The rows of keys in both lists stay. */
   setKeys(keys: readonly string[] | null): void;
@@ -337,14 +362,14 @@ export type Condition = { ifKeyOffset: bigint | number } | { ifEndOffset: bigint
  * it was given the partition meanwhile. The loop ends when all its topics are deleted, and with a MillraceError when the stream
  * cannot go on.
  */
-export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
+export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item>, Disposable {
   /**
    * Resolves when the subscription has begun, so that it misses no record that is written afterwards. It needs no running loop. It rejects if the
    * reader ends or is closed before that.
    */
   readonly ready: Promise<void>;
   /**
-   * Behind the records that the loop got: store them with its results to go on there with start continue. Before the subscription has begun, they
+   * Behind the records that the loop got, but before one at which it has thrown or broken off: store them with its results to go on there with start continue. Before the subscription has begun, they
    * are its offsets, or the beginning of its topics with start earliest. Other starts have none until then.
    */
   readonly positions: Position[];
@@ -361,6 +386,8 @@ export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
    * resolves with what it has committed. That leaves out lost partitions, and positions before the group's or after the loop's.
    */
   commit(positions?: (Position | SavedPosition)[]): Promise<Position[]>;
+  /** Lets the loop finish its record, commits that unless autoCommit is false, and then ends the loop and resolves. Do not await it inside the loop. */
+  stop(): Promise<void>;
   /** Ends the subscription and the loop. Leaving the loop does the same, and so does the iterator's return or throw. */
   close(): void;
 }
@@ -402,7 +429,7 @@ export interface QueueRecord extends ReceivedRecord {
 }
 
 /** The records of a queue, for one loop. Nothing is accepted by itself. After a lost connection, those that it held may be delivered again. */
-export interface QueueWorker<Item = QueueRecord> extends AsyncIterable<Item> {
+export interface QueueWorker<Item = QueueRecord> extends AsyncIterable<Item>, Disposable {
   /** Takes no more records. The loop ends, and this resolves, when those that it was given are acknowledged. Do not await it inside the loop. */
   stop(): Promise<void>;
   /** Ends the loop at once and releases the records that it was given; leaving the loop does the same. Those that waited keep their attempt. */
@@ -432,7 +459,7 @@ export type JobSubscription = Omit<QueueSubscription, 'creditRecords' | 'onError
 export type JobHandler<Job = QueueRecord> = (job: Job, signal: AbortSignal) => unknown;
 
 /** A worker that calls a handler. It has a connection of its own, and keeps the locks of running jobs across lost connections. */
-export interface JobWorker {
+export interface JobWorker extends AsyncDisposable {
   /** Resolves when the worker was stopped or its client closed. Rejects if an error has ended it, such as a lost right or a deleted topic. */
   readonly done: Promise<void>;
   /** Takes no more jobs, finishes and acknowledges the running ones, and returns done. Do not await it inside the handler. */
@@ -507,6 +534,12 @@ export class Millrace extends EventTarget {
   /** Whether an erasure's bytes are gone. With rewriteNow, the replicas do not wait for their next scheduled rewrite. */
   describeErasure(topic: string, id: string, options?: { rewriteNow?: boolean }): Promise<ErasureStatus>;
 
+  /** For a backend with a user or a token: issues a ticket for a page, which never exceeds its own permissions. */
+  issueTicket(request: TicketRequest): Promise<string>;
+
+  /** Ends the tickets of a subject, or one ticket, and closes their connections. Unless all nodes confirm that within timeoutMs, the error is UNKNOWN_OUTCOME. */
+  endTickets(target: { subject: string } | { ticket: string }): Promise<void>;
+
   /**
    * Fetches a new ticket now, and resolves when the broker has accepted it. If its permissions differ, tables call onReset, and other streams call
    * onGap with the cause permissions. It waits for a connection, and fails if the ticket function does.
@@ -523,4 +556,10 @@ export class Millrace extends EventTarget {
   connect(): void;
 
   close(): void;
+
+  /** With using, closes the client. */
+  [Symbol.dispose](): void;
+
+  /** With await using, waits as flush does, and closes the client. */
+  [Symbol.asyncDispose](): Promise<void>;
 }

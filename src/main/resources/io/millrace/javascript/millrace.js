@@ -9,6 +9,7 @@ import { Connection } from './connection.js';
 import { describeErasure, erase } from './erasure.js';
 import { MillraceError } from './errors.js';
 import { readHistory } from './history.js';
+import { endTickets, issueTicket } from './issuer.js';
 import { LiveTable } from './live-table.js';
 import { PresenceRows } from './presence.js';
 import { QueueStream } from './queue.js';
@@ -182,6 +183,16 @@ export class Millrace extends EventTarget {
     return this.#presence.enter(topic, room, data, options);
   }
 
+  async issueTicket(request, surplus) {
+    refuseSurplus(surplus);
+    return issueTicket(this.#connection, request);
+  }
+
+  async endTickets(target, surplus) {
+    refuseSurplus(surplus);
+    return endTickets(this.#connection, this.#options.timeoutMs, target);
+  }
+
   async renewTicket() {
     this.connect();
     await this.#connection.renewTicket();
@@ -189,5 +200,14 @@ export class Millrace extends EventTarget {
 
   close() {
     this.#connection.end(new MillraceError('CLOSED', 'the client is closed'));
+  }
+
+  [Symbol.dispose]() {
+    this.close();
+  }
+
+  async [Symbol.asyncDispose]() {
+    await this.flush();
+    this.close();
   }
 }

@@ -10,7 +10,10 @@ const KNOWN_COUNT_MS = 1_000;
 const MURMUR_SEED = 0x9747b28c;
 const MURMUR_MULTIPLIER = 0x5bd1e995;
 
-/** @typedef {Record<string, any>} PlainRecord */
+/**
+ * @typedef {Record<string, any>} PlainRecord
+ * @typedef {{count: number, hasRows: boolean}} Target the partition count of a topic, and whether it is compacted or indexed
+ */
 
 /**
  * The bytes of a record's key, each as one character; null without a key.
@@ -115,13 +118,13 @@ export class Placement {
 
 /**
  * The partitions of consumed records that are sent on. Such a record keeps its number where the target has it, and is otherwise placed like a new
- * one. A split of its source can give it any number.
+ * one. A split of its source can give it any number. A key in another topic of rows is always placed like a new one, since it has to meet its row.
  */
 export class ForwardedPartitions {
   #requests;
 
-  /** @type {Map<string, {count: Promise<number>, askedMs: number}>} By topic. */
-  #counts = new Map();
+  /** @type {Map<string, {target: Promise<Target>, askedMs: number}>} By topic. */
+  #targets = new Map();
 
   /** @param {import('./requests.js').Requests} requests */
   constructor(requests) {
@@ -129,34 +132,40 @@ export class ForwardedPartitions {
   }
 
   /**
-   * The step that removes the numbers which the target lacks; null if no record needs it.
+   * The step that removes the numbers which do not fit the target; null if no record needs it.
    * @param {Record<string, any>[]} originals the records as the application gave them
    * @param {{topic: string, records: PlainRecord[]}} given the same in the form that is sent
    * @param {number} sinceMs
    * @returns {(() => Promise<void>) | null}
    */
   fitting(originals, { topic, records }, sinceMs) {
-    const forwarded = records.filter((record, at) => record.partition > 0 && originals[at].offset !== undefined);
+    /** @param {number} at */
+    const hasForeignKey = (at) => (records[at].key ?? records[at].keyBase64) != null && originals[at].topic !== topic;
+    const forwarded = [...records.keys()].filter((at) => originals[at].offset !== undefined && (records[at].partition ?? -1) >= (hasForeignKey(at) ? 0 : 1));
     if (!forwarded.length) return null;
+    const keyed = new Set(forwarded.filter(hasForeignKey));
     return async () => {
-      const count = await this.#countOf(topic, sinceMs);
-      for (const record of forwarded) if (record.partition >= count) delete record.partition;
+      const { count, hasRows } = await this.#describe(topic, sinceMs);
+      for (const at of forwarded) if (records[at].partition >= count || (hasRows && keyed.has(at))) delete records[at].partition;
     };
   }
 
   /**
-   * The partition count; 0 if the broker does not describe the topic. The write then creates it, or is told why it cannot.
+   * The count is 0 if the broker does not describe the topic. The write then creates it, or is told why it cannot.
    * @param {string} topic
    * @param {number} sinceMs
    */
-  #countOf(topic, sinceMs) {
+  #describe(topic, sinceMs) {
     const askedMs = performance.now();
-    const known = this.#counts.get(topic);
-    if (known && askedMs - known.askedMs < KNOWN_COUNT_MS) return known.count;
-    const count = this.#requests.add({ type: 'getMetadata', topics: [topic] }, sinceMs).then(({ topics }) => topics[0].partitions?.length ?? 0);
-    const forget = () => this.#counts.delete(topic);
-    count.then((found) => found || forget(), forget);
-    this.#counts.set(topic, { count, askedMs });
-    return count;
+    const known = this.#targets.get(topic);
+    if (known && askedMs - known.askedMs < KNOWN_COUNT_MS) return known.target;
+    const target = this.#requests.add({ type: 'getMetadata', topics: [topic] }, sinceMs).then(({ topics: [{ partitions = [], settings = {} }] }) => ({
+      count: partitions.length,
+      hasRows: settings['key.index.enable'] === 'true' || /compact/.test(settings['cleanup.policy']),
+    }));
+    const forget = () => this.#targets.delete(topic);
+    target.then(({ count }) => count || forget(), forget);
+    this.#targets.set(topic, { target, askedMs });
+    return target;
   }
 }

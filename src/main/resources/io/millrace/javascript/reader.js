@@ -18,6 +18,9 @@ const CREDIT_STEP = 1 / 16;
 const RESUBSCRIBE_MS = 1_000;
 const RESUBSCRIBE_MAX_MS = 10_000;
 
+/** The default of maxPollIntervalMs, for which a stop waits for the record in hand. */
+const MAX_RECORD_MS = 300_000;
+
 /**
  * @typedef {import('./millrace.js').Gap} Gap
  * @typedef {Record<string, any>} Message
@@ -66,6 +69,12 @@ export class Reader {
 
   /** @type {Message | null} The message whose records the loop gets. */
   #current = null;
+
+  /** @type {import('./millrace.js').Position | null} The position of the record that the loop has and has not processed. */
+  #inHand = null;
+
+  /** @type {{ended: Promise<void>, resolve: () => void, limit?: ReturnType<typeof setTimeout>} | null} Null until stop is called. */
+  #stopping = null;
 
   /** The credit of processed records that the open stream has not got back yet. */
   #owed = { records: 0, bytes: 0 };
@@ -245,7 +254,7 @@ export class Reader {
     if (!this.#wasOpen && this.isOutsideGroups) this.#start = { clusterId: this.#clusterId, positions };
     this.#isOpen = this.#wasOpen = true;
     this.#refusals = 0;
-    this.#member?.manual?.onSubscribed();
+    this.#member?.onSubscribed();
     for (const position of positions) {
       // A topic that was created again is read from its beginning, which the loop reports as a gap.
       const gap = this.#positions.truncationTo(position, BigInt(position.nextOffset));
@@ -326,6 +335,36 @@ export class Reader {
 
   close = () => this.end(null);
 
+  stop() {
+    if (this.#isEnded || this.#stopping) return this.#stopping?.ended ?? Promise.resolve();
+    let resolve = () => {};
+    const ended = new Promise((done) => (resolve = () => done(undefined)));
+    this.#stopping = { ended, resolve };
+    if (this.#inHand) this.#stopping.limit = setTimeout(() => this.#giveUpStop(), this.#options.maxPollIntervalMs ?? MAX_RECORD_MS);
+    else this.#commitAndClose();
+    return ended;
+  }
+
+  #giveUpStop() {
+    console.warn('millrace: stop has given up on the record in hand; inside its loop, call stop without await');
+    this.#takeBack();
+    this.close();
+  }
+
+  async #commitAndClose() {
+    clearTimeout(this.#stopping?.limit);
+    try {
+      await this.#member?.commitProcessed();
+    } catch (error) {
+      if (!this.#isEnded) console.warn(`millrace: the member could not commit before its end, so its last records will come again: ${error}`);
+    }
+    this.close();
+  }
+
+  [Symbol.dispose]() {
+    this.close();
+  }
+
   /** @param {Error | null} error */
   end(error) {
     if (this.#isEnded) return;
@@ -337,6 +376,8 @@ export class Reader {
     this.#stream.forget();
     if (this.#current) this.#current.isDropped = true;
     this.#queue = [{ type: 'unsubscribed', error }];
+    clearTimeout(this.#stopping?.limit);
+    this.#stopping?.resolve();
     this.#wake();
   }
 
@@ -350,7 +391,7 @@ export class Reader {
   async *#loop() {
     try {
       for (;;) {
-        while (!this.#queue.length && !this.#permissionGaps.length) await new Promise((wake) => (this.#wake = wake));
+        while (!this.#hasNext()) await new Promise((wake) => (this.#wake = wake));
         for (const gap of this.#permissionGaps.splice(0)) this.#onGap(gap);
         const message = this.#queue.shift();
         if (!message) continue;
@@ -367,7 +408,21 @@ export class Reader {
       }
     } finally {
       this.close();
+      this.#takeBack();
     }
+  }
+
+  #hasNext() {
+    return this.#isEnded ? this.#queue.length > 0 : !this.#stopping && this.#queue.length + this.#permissionGaps.length > 0;
+  }
+
+  /** Moves the position back before a record that the loop has not processed. A loop that throws and one that breaks look the same. */
+  #takeBack() {
+    const position = this.#inHand;
+    this.#inHand = null;
+    if (!position) return;
+    if (this.#positions.isBehind(keyOf(position), position.offset)) this.#positions.move(position, position.offset);
+    this.#member?.takeBack(position);
   }
 
   #reportReset() {
@@ -378,9 +433,16 @@ export class Reader {
   /** @param {Message} gap */
   #skip(gap) {
     if (gap.isDropped) return;
-    if (gap.cause === 'deleted') this.#positions.byKey.delete(keyOf(gap));
+    const key = keyOf(gap);
+    const before = this.#positions.byKey.get(key);
+    if (gap.cause === 'deleted') this.#positions.byKey.delete(key);
     else this.#positions.move(gap, gap.toOffset);
-    this.#onGap(/** @type {Gap} */ (savable({ ...gap, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) })));
+    try {
+      this.#onGap(/** @type {Gap} */ (savable({ ...gap, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) })));
+    } catch (error) {
+      if (before) this.#positions.byKey.set(key, before); // The next reader is told of the gap again.
+      throw error;
+    }
   }
 
   /** @param {Message} message */
@@ -389,19 +451,27 @@ export class Reader {
     const { topic, partition } = message;
     const key = keyOf(message);
     for (const fields of message.records) {
-      if (message.isDropped) break;
+      if (message.isDropped || this.#stopping) break;
       const position = { topic, partition, offset: BigInt(fields.offset) };
       const gap = this.#member?.gapBefore(position, Number(fields.timestampMs));
       if (gap) this.#skip(gap);
-      if (this.#positions.isBehind(key, position.offset)) continue;
+      if (message.isDropped || this.#stopping || this.#positions.isBehind(key, position.offset)) continue;
       this.#positions.move(message, position.offset + 1n, key);
+      this.#inHand = position;
       if (this.#member) this.#member.inHand = position;
       const record = toRecord(position, fields, this.#stream.isDecoded);
       if (fields.erased) this.#options.onErased?.(toErasure(position, fields));
       // A marker with a key is also that key's tombstone.
-      if (!message.isDropped && !(fields.erased && record.key === null)) yield record;
-      if (!this.#isEnded) this.#member?.onProcessed(key);
+      if (!fields.erased || record.key !== null) {
+        if (message.isDropped) this.#takeBack();
+        else yield record;
+      }
+      this.#inHand = null;
+      if (this.#isEnded) continue;
+      this.#member?.onProcessed(key);
+      if (this.#stopping) this.#commitAndClose();
     }
+    if (this.#stopping) return void this.#member?.release(); // Credit would commit the rest of the message.
     if (!message.isDropped && !this.#positions.isBehind(key, BigInt(message.nextOffset))) this.#positions.move(message, message.nextOffset, key);
     this.#current = null;
     this.#member?.release();

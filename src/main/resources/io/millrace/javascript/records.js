@@ -70,7 +70,7 @@ export function parseExactly(json) {
 function read(fields, name) {
   if (fields[name] !== undefined) return fields[name];
   const base64 = fields[`${name}Base64`];
-  if (base64 !== undefined) return Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
+  if (base64 !== undefined) return Uint8Array.fromBase64(base64);
   return JSON.stringify(fields[`${name}Json`]) ?? null;
 }
 
@@ -128,7 +128,7 @@ function addContent(target, fields, name) {
   if (form === jsonForm) return write(target, name, exactJson(form, fields[form]));
   requireKind(`a record's ${form}`, fields[form], TEXT);
   try {
-    return Object.assign(target, { [form]: btoa(atob(fields[form])) });
+    return Object.assign(target, { [form]: Uint8Array.fromBase64(fields[form]).toBase64() });
   } catch (cause) {
     throw new TypeError(`a record's ${form} is not base64`, { cause });
   }

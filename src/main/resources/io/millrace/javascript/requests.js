@@ -335,7 +335,7 @@ export class Requests {
   #fail(request, error) {
     const { changes } = request.kind;
     const isUnknown = changes && (request.isInDoubt || request.isUnanswered) && !['MESSAGE_ID_REUSED', 'STALE_PARTITION_COUNT'].includes(error?.name);
-    this.#remove(request).reject(isUnknown ? new MillraceError('UNKNOWN_OUTCOME', `${changes} may have been written: ${error?.message}`) : error);
+    this.#remove(request).reject(isUnknown ? new MillraceError('UNKNOWN_OUTCOME', `${changes} may have been written: ${error?.message}`, false, error?.cause) : error);
   }
 
   /** @param {Pending} request */

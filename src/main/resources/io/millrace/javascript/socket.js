@@ -1,5 +1,6 @@
 /** One WebSocket to a node, with its handshake and its heartbeat. */
 import { toJson } from './arguments.js';
+import { overHttp1 } from './dispatcher.js';
 import { MillraceError } from './errors.js';
 import { Heartbeat, startBeats } from './heartbeat.js';
 import { parseExactly } from './records.js';
@@ -31,6 +32,9 @@ export class NodeSocket {
   /** @type {Error | null} The broker's reason for the close that follows. */
   #error = null;
 
+  /** @type {Error | undefined} The runtime's reason why it cannot connect. */
+  #cause;
+
   /** @type {SocketOwner | null} */
   owner = null;
   /** @type {Record<string, any> | null} */
@@ -50,16 +54,21 @@ export class NodeSocket {
    * @param {URL} url
    */
   constructor(Socket, url) {
-    const socket = new Socket(url, ['millrace.json.v1']);
+    const socket = overHttp1(() => new Socket(url, ['millrace.json.v1']), (cause) => (this.#cause ??= cause));
     this.url = url;
     this.#socket = socket;
     this.#stopBeats = startBeats(() => this.#beat());
     socket.onopen = () => {
+      this.#cause = undefined;
       socket.onerror = () => {}; // close follows, with its code
       this.owner?.onOpen?.();
     };
     socket.onmessage = ({ data }) => this.#receive(parseExactly(data));
-    socket.onerror = () => this.end('cannot connect'); // Chromium reports by this alone that a Content Security Policy has blocked it
+    // Chromium reports by this alone that a Content Security Policy has blocked it.
+    socket.onerror = (/** @type {Event & {error?: Error, message?: string}} */ event) => {
+      if (event?.message) this.#cause ??= event.error ?? new Error(event.message);
+      this.end('cannot connect');
+    };
     socket.onclose = ({ code, reason }) => this.end(reason || (this.welcome ? `closed with ${code}` : 'cannot connect'), { code });
   }
 
@@ -100,9 +109,11 @@ export class NodeSocket {
    * @param {{code?: number, ownCode?: number}} codes the close code to report, and the one to send
    */
   end(reason, { code, ownCode } = {}) {
-    const { owner } = this;
+    const [owner, cause] = [this.owner, this.#cause];
     this.close(ownCode);
-    owner?.onEnd(this.#error ?? (typeof reason === 'string' ? new MillraceError('CONNECTION_LOST', `${this.url}: ${reason}`, true) : reason), code);
+    // Node's error for a host with several addresses has only a code.
+    const detail = cause ? `: ${cause.message || Reflect.get(cause, 'code')}` : '';
+    owner?.onEnd(this.#error ?? (typeof reason === 'string' ? new MillraceError('CONNECTION_LOST', `${this.url}: ${reason}${detail}`, true, cause) : reason), code);
   }
 
   #beat() {

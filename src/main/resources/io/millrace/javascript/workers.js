@@ -42,6 +42,10 @@ export class QueueWorker {
     return this.#ended;
   };
 
+  [Symbol.dispose]() {
+    this.close();
+  }
+
   /** A loop that is stuck holds no records that other workers could do. */
   #onStuck() {
     this.#queue.limit(0);
@@ -123,6 +127,10 @@ export class JobWorker {
     this.#queue.onChange();
     return this.done;
   };
+
+  [Symbol.asyncDispose]() {
+    return this.stop();
+  }
 
   #proceed() {
     const queue = this.#queue;

@@ -93,6 +93,12 @@ class JavaScriptPackageIT {
   }
 
   @Test
+  void shouldAvoidSharedSessionsAndSayWhyItCannotConnect() throws Exception {
+    Tools.requireNode();
+    run("node", SCRIPTS.resolve("proxies.mjs").toString());
+  }
+
+  @Test
   void shouldKeepTheRowsOfTables() throws Exception {
     Tools.requireNode();
     run("node", SCRIPTS.resolve("tables.mjs").toString());

@@ -24,8 +24,10 @@ interface Application {
     NEVER
   }
 
-  /** The ways to end a subscription. Java takes the first three alike. */
+  /** The ways to end a subscription. Java takes all but the last alike. */
   enum Stop {
+    /** The loop finishes its record. */
+    FINISH,
     CLOSE_READER,
     RETURN,
     THROW,
@@ -53,6 +55,9 @@ interface Application {
 
   interface Listener {
     void onRecord(String topic, int partition, int offset, String key, String value);
+
+    /** The loop has thrown or broken off at its last record, which must come again. */
+    void onUnhandled(String topic, int partition, int offset);
 
     void onGap(String topic, int partition, long fromOffset, long toOffset, String cause);
 

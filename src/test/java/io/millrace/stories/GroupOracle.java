@@ -65,11 +65,6 @@ final class GroupOracle extends StreamOracle {
     return settings.commits() == Commits.AUTOMATICALLY;
   }
 
-  /** JavaScript's member commits where it begins, also without automatic commits. */
-  private boolean commitsItsStart() {
-    return isAutomatic() || (isJavaScript && settings.start() != Start.EARLIEST);
-  }
-
   private Past pastOf(Log log) {
     return pasts.computeIfAbsent(log, missing -> new Past());
   }
@@ -115,7 +110,7 @@ final class GroupOracle extends StreamOracle {
       place.dueFrom = Math.max(place.dueFrom, fresh.dueFrom);
     }
     places.put(log, place);
-    if (commitsItsStart()) {
+    if (isAutomatic()) {
       past.mayHaveCommit(place.allowedFrom, place.dueFrom);
     }
     if (!past.isNew || log.size() > 0) {
@@ -211,7 +206,7 @@ final class GroupOracle extends StreamOracle {
   @Override
   void judgeGap(Log log, long fromOffset, long toOffset) {
     super.judgeGap(log, fromOffset, toOffset);
-    if (commitsItsStart()) {
+    if (isAutomatic()) {
       pastOf(log).mayHaveCommit((int) toOffset, (int) toOffset);
     }
   }
@@ -237,15 +232,17 @@ final class GroupOracle extends StreamOracle {
 
   /**
    * @param isClean whether the member had its connection throughout, and has left its group
+   * @param hasFinished whether it has let its loop finish the last record
    */
-  void onStopped(boolean isClean) {
+  void onStopped(boolean isClean, boolean hasFinished) {
     for (Log log : logs()) {
       Past past = pastOf(log);
-      if (isClean && past.isAssigned && commitsItsStart()) {
+      if (isClean && past.isAssigned && isAutomatic()) {
         past.isCommitted = true;
-        if (isAutomatic() && past.lastOffset != NONE) {
+        if (past.lastOffset != NONE) {
           // A loop has not processed the record in its hand.
-          past.lowestCommit = past.lastOffset + (isJavaScript && log == lastLog ? 0 : 1);
+          past.lowestCommit =
+              past.lastOffset + (isJavaScript && !hasFinished && log == lastLog ? 0 : 1);
         }
       }
       past.isAssigned = false;

@@ -31,6 +31,7 @@ final class NodeApplications implements AutoCloseable {
   private final Map<Integer, CompletableFuture<Object>> calls = new ConcurrentHashMap<>();
   private final Map<Integer, Application.Listener> listeners = new ConcurrentHashMap<>();
   private final Map<Integer, TableApplication.Listener> tables = new ConcurrentHashMap<>();
+  private final Map<Integer, TeamOracle> teams = new ConcurrentHashMap<>();
 
   NodeApplications() throws IOException {
     process = new ProcessBuilder("node", "--no-warnings", SCRIPT).redirectErrorStream(true).start();
@@ -74,6 +75,11 @@ final class NodeApplications implements AutoCloseable {
               line.getLong(4),
               line.getLong(5),
               line.getString(6));
+      case "unhandled" ->
+          listener.onUnhandled(line.getString(2), line.getInteger(3), line.getInteger(4));
+      case "handled" ->
+          teams.get(id).onHandled(line.getString(2), line.getInteger(3), line.getInteger(4));
+      case "broken" -> teams.get(id).onEnd(line.getString(2));
       case "reset" -> listener.onReset();
       case "rows" -> tables.get(id).onRows(() -> toTexts(line.getJsonObject(2)));
       case "failed" -> tables.get(id).onEnd(line.getString(2));
@@ -101,6 +107,14 @@ final class NodeApplications implements AutoCloseable {
     return application;
   }
 
+  Instance openInstance(List<String> addresses, Instance.Role role, TeamOracle oracle)
+      throws Exception {
+    Remote instance = new Remote();
+    teams.put(instance.id, oracle);
+    instance.call("join", addresses, JsonObject.mapFrom(role));
+    return instance;
+  }
+
   /** The process ends with its input, unless a client has left a socket or a timer behind. */
   @Override
   public void close() throws IOException {
@@ -112,7 +126,7 @@ final class NodeApplications implements AutoCloseable {
     }
   }
 
-  private final class Remote implements Application, TableApplication {
+  private final class Remote implements Application, TableApplication, Instance {
     private final int id = lastId.incrementAndGet();
 
     private Object call(String method, Object... arguments) throws Exception {
@@ -164,6 +178,16 @@ final class NodeApplications implements AutoCloseable {
     @Override
     public void stop(Stop way) throws Exception {
       call("stop", way.name());
+    }
+
+    @Override
+    public void awaitJoined() throws Exception {
+      call("awaitJoined");
+    }
+
+    @Override
+    public void leave() throws Exception {
+      call("leave");
     }
 
     @Override

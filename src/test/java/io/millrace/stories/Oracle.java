@@ -25,6 +25,9 @@ abstract class Oracle extends Judge implements Application.Listener {
   /** Judges a record that is as it was written. */
   abstract void judge(Log log, int offset, boolean isRemoval);
 
+  /** The application has not handled its last record after all. */
+  abstract void takeBack(Log log, int offset);
+
   abstract void judgeGap(Log log, long fromOffset, long toOffset);
 
   void onWriting(Log log, Written record) {
@@ -63,6 +66,12 @@ abstract class Oracle extends Judge implements Application.Listener {
     }
     recordsGot++;
     notifyAll();
+  }
+
+  @Override
+  public final synchronized void onUnhandled(String topic, int partition, int offset) {
+    note("    not handled: %s/%s@%s".formatted(topic, partition, offset));
+    takeBack(find(topic, partition), offset);
   }
 
   @Override

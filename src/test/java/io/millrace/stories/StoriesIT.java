@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,15 @@ final class StoriesIT {
 
   /** Each seed that is a multiple of this also gives a {@link TableStory}; 0 for none. */
   private static final int TABLE_EVERY = Integer.getInteger("millrace.stories.table.every", 0);
+
+  /** Each seed that is a multiple of this gives a {@link TeamStory} in place of a {@link Story}. */
+  private static final int TEAM_EVERY = 5;
+
+  /** Whether those run a second time, on two nodes between which their clients move. */
+  private static final boolean HAS_MOVES = Boolean.getBoolean("millrace.stories.moves");
+
+  /** With fewer, the nodes would find their clients well enough spread. */
+  private static final int MIN_TEAMS_FOR_MOVES = 10;
 
   private static final int AT_ONCE = 100;
   private static final int MAX_FAILURES = 20;
@@ -49,29 +59,27 @@ final class StoriesIT {
     // when
     List<String> failures = new ArrayList<>();
     for (int done = 0; done < COUNT && failures.size() < MAX_FAILURES; done += AT_ONCE) {
-      int before = failures.size();
       long first = FIRST_SEED + done;
-      int count = Math.min(AT_ONCE, COUNT - done);
-      long[] tableSeeds =
-          LongStream.range(first, first + count)
-              .filter(seed -> TABLE_EVERY > 0 && seed % TABLE_EVERY == 0)
-              .toArray();
-      try (World world =
-          new World(Files.createTempDirectory(folder, "world"), count + tableSeeds.length)) {
-        List<Supplier<Optional<String>>> stories = new ArrayList<>();
-        for (long seed = first; seed < first + count; seed++) {
-          stories.add(new Story(world, node, seed)::run);
+      List<Long> seeds =
+          LongStream.range(first, first + Math.min(AT_ONCE, COUNT - done)).boxed().toList();
+      List<Function<World, Supplier<Optional<String>>>> all = new ArrayList<>();
+      List<Function<World, Supplier<Optional<String>>>> teams = new ArrayList<>();
+      for (long seed : seeds) {
+        if (seed % TEAM_EVERY == 0) {
+          teams.add(world -> new TeamStory(world, node, seed)::run);
+        } else {
+          all.add(world -> new Story(world, node, seed)::run);
         }
-        for (long seed : tableSeeds) {
-          stories.add(new TableStory(world, node, seed)::run);
+        if (TABLE_EVERY > 0 && seed % TABLE_EVERY == 0) {
+          all.add(world -> new TableStory(world, node, seed)::run);
         }
-        CompletableFuture<List<Optional<String>>> outcomes =
-            CompletableFuture.supplyAsync(() -> TestNodes.sideBySide(stories, Supplier::get));
-        world.runEvents();
-        outcomes.join().forEach(outcome -> outcome.ifPresent(failures::add));
-        System.out.println(count + " stories from seed " + first + " have run");
-        failures.stream().skip(before).forEach(System.out::println);
       }
+      all.addAll(teams);
+      failures.addAll(run(all, 1));
+      if (HAS_MOVES && teams.size() >= MIN_TEAMS_FOR_MOVES) {
+        failures.addAll(run(teams, 2));
+      }
+      System.out.println(seeds.size() + " stories from seed " + first + " have run");
     }
 
     // then
@@ -81,5 +89,21 @@ final class StoriesIT {
                 + " and -Dmillrace.stories.table.every=1 its table story%n%s",
             String.join("\n", failures.subList(0, Math.min(TOLD_IN_FULL, failures.size()))))
         .isEmpty();
+  }
+
+  /** Runs stories side by side in a world of their own, and returns the failures. */
+  private List<String> run(List<Function<World, Supplier<Optional<String>>>> makers, int nodes)
+      throws Exception {
+    try (World world =
+        new World(Files.createTempDirectory(folder, "world"), makers.size(), nodes)) {
+      List<Supplier<Optional<String>>> stories =
+          makers.stream().map(maker -> maker.apply(world)).toList();
+      CompletableFuture<List<Optional<String>>> outcomes =
+          CompletableFuture.supplyAsync(() -> TestNodes.sideBySide(stories, Supplier::get));
+      world.runEvents();
+      List<String> failures = outcomes.join().stream().flatMap(Optional::stream).toList();
+      failures.forEach(System.out::println);
+      return failures;
+    }
   }
 }

@@ -122,7 +122,7 @@ final class Story {
     try {
       try {
         begin();
-        for (World.Event event : World.EVENTS) {
+        for (World.Event event : world.events()) {
           chapter();
           pass(event);
         }
@@ -403,14 +403,16 @@ final class Story {
   }
 
   private void endSubscription(boolean isClean) throws Exception {
-    Stop way = pick(List.of(Stop.values()));
+    Stop drawn = pick(List.of(Stop.values()));
+    // A member that finishes waits for its last commit, and so for a connection.
+    Stop way = drawn == Stop.FINISH && isOffline && isMember() ? Stop.CLOSE_READER : drawn;
     oracle.note("stop by " + way);
     application.stop(way);
     isRunning = false;
     if (isMember() && (isClean || !settings.isStatic())) {
       Await.until("the member has left", () -> world.admin.describeGroup(name).members().isEmpty());
     }
-    tellGroup(group -> group.onStopped(isClean));
+    tellGroup(group -> group.onStopped(isClean, way == Stop.FINISH));
     oracle.check();
   }
 }

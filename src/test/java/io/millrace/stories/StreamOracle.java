@@ -127,6 +127,12 @@ class StreamOracle extends Oracle {
   }
 
   @Override
+  void takeBack(Log log, int offset) {
+    Place place = placeIn(log);
+    place.allowedFrom = place.dueFrom = offset;
+  }
+
+  @Override
   void judgeGap(Log log, long fromOffset, long toOffset) {
     require(fromOffset < toOffset, "this gap is empty, or goes back");
     require(toOffset <= log.deleted || maySkip(log), "this gap is needless");

@@ -58,6 +58,11 @@ final class TableOracle extends Oracle {
   }
 
   @Override
+  void takeBack(Log log, int offset) {
+    lastOffsets.computeIfPresent(log, (same, last) -> Math.min(last, offset - 1));
+  }
+
+  @Override
   void judgeGap(Log log, long fromOffset, long toOffset) {
     require(false, "a table is reset, and gets no gap");
   }

@@ -73,7 +73,7 @@ final class TableStory {
     try {
       try {
         begin();
-        for (World.Event event : World.EVENTS) {
+        for (World.Event event : world.events()) {
           chapter();
           oracle.note("event " + event);
           world.endChapter();

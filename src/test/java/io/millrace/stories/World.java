@@ -4,6 +4,7 @@ import io.millrace.client.BlockingAdmin;
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.TicketRequest;
 import io.millrace.endpoint.Listener;
+import io.millrace.testing.Await;
 import io.millrace.testing.Http;
 import io.millrace.testing.KafkaClients;
 import io.millrace.testing.SettingPairs;
@@ -11,6 +12,7 @@ import io.millrace.testing.TestNodes;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.NetClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,18 +25,18 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * The node that many stories share. Their chapters end together, and then one of the {@link
- * #EVENTS} happens to all. So a story has the same events when it runs alone.
+ * The node, or the two nodes, that many stories share. Their chapters end together, and then one of
+ * the {@link #events} happens to all. So a story has the same events when it runs alone.
  *
  * <p>Threading: any.
  */
 final class World implements AutoCloseable {
   enum Event {
     MINUTE,
-    RESTART
+    RESTART,
+    /** The first of two nodes, to which all clients have connected, asks some of them to move. */
+    MOVES
   }
-
-  static final List<Event> EVENTS = List.of(Event.MINUTE, Event.RESTART, Event.MINUTE);
 
   /** A connection may have one stream, so the next subscription shows if the last was not freed. */
   private static final Map<String, String> SETTINGS =
@@ -64,8 +66,8 @@ final class World implements AutoCloseable {
   private BlockingAdmin issuer;
   private KafkaProducer<String, String> aborting;
 
-  World(Path folder, int stories) {
-    nodes = TestNodes.start(folder, 1, SETTINGS);
+  World(Path folder, int stories, int nodeCount) {
+    nodes = TestNodes.start(folder, nodeCount, SETTINGS);
     Map<String, String> direct = clientSettings(nodes.addresses(Listener.TCP));
     admin = BlockingAdmin.open(direct);
     producer = BlockingProducer.open(direct);
@@ -81,6 +83,25 @@ final class World implements AutoCloseable {
         "30000",
         "connection.ping.timeout.ms",
         "60000");
+  }
+
+  List<Event> events() {
+    return nodes.isCluster()
+        ? List.of(Event.MOVES)
+        : List.of(Event.MINUTE, Event.RESTART, Event.MINUTE);
+  }
+
+  List<String> addresses(Listener listener) {
+    return nodes.ids().stream().map(node -> nodes.address(node, listener)).toList();
+  }
+
+  /** The number of connections with a subscription on the second node. */
+  private long readersOfSecondNode() throws Exception {
+    return nodes.http(1).get("/v1/connections").getJsonArray("connections").stream()
+        .map(JsonObject.class::cast)
+        .filter(
+            each -> each.getInteger("node") == 2 && !each.getJsonArray("subscriptions").isEmpty())
+        .count();
   }
 
   Link link(Listener listener) {
@@ -144,14 +165,17 @@ final class World implements AutoCloseable {
   }
 
   /** Lets each event happen when the stories are ready for it. */
-  void runEvents() throws InterruptedException {
+  void runEvents() throws Exception {
     try {
-      for (Event event : EVENTS) {
+      for (Event event : events()) {
         chapters.arriveAndAwaitAdvance();
         // The coordinators answer this after all that the node has told them.
         admin.listGroups();
         if (event == Event.MINUTE) {
           nodes.advanceClock(Duration.ofSeconds(61));
+        } else if (event == Event.MOVES) {
+          long before = readersOfSecondNode();
+          Await.until("readers have moved", () -> readersOfSecondNode() > before);
         } else {
           nodes.stop(List.of(1));
           nodes.start(List.of(1));

@@ -38,11 +38,15 @@ final class DescribedTopics {
   }
 
   /**
-   * The settings by which a writer knows that it has to locate its keys, or to look for erasures.
+   * The settings by which a writer knows that it has to locate or place its keys, or to look for
+   * erasures.
    */
   private static Map<String, String> forWriters(TopicImage topic) {
     Map<String, String> shown = new HashMap<>(topic.settings().given());
-    shown.keySet().retainAll(List.of(TopicSettings.ERASURE_ENABLE.name()));
+    shown
+        .keySet()
+        .retainAll(
+            List.of(TopicSettings.ERASURE_ENABLE.name(), TopicSettings.CLEANUP_POLICY.name()));
     if (KeyPartitions.areLookedUp(topic)) {
       shown.put(TopicSettings.KEY_INDEX_ENABLE.name(), "true");
     }
