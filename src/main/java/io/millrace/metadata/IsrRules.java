@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
 import io.millrace.model.control.IsrChange;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
@@ -9,6 +10,7 @@ import io.millrace.model.image.TopicImage;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The rules for changes of the in-sync replicas (ISR) that a leader asks for: a compare-and-set on
@@ -16,7 +18,7 @@ import java.util.Optional;
  * ISR if its broker registered again since the leader saw it, or is fenced (KIP-841, KIP-903). One
  * that is being drained can: it is a replica until its move completes. A leader that proposes an
  * ISR without itself, of replicas that have all committed records, resigns: one of those becomes
- * leader.
+ * leader. A follower may ask for one change only: to leave, because its replica is offline.
  */
 final class IsrRules {
   private IsrRules() {}
@@ -42,7 +44,7 @@ final class IsrRules {
 
   private static Optional<PartitionDecision> wrongEpoch(
       PartitionImage partition, BrokerImage sender, IsrChange change) {
-    if (sender.fenced() || !partition.isLedBy(sender.id())) {
+    if (sender.fenced() || !(partition.isLedBy(sender.id()) || leaves(partition, sender, change))) {
       return Optional.of(
           new PartitionDecision.Refused(
               ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -92,6 +94,14 @@ final class IsrRules {
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean leaves(PartitionImage partition, BrokerImage sender, IsrChange change) {
+    Set<NodeId> others = new HashSet<>(partition.inSyncReplicas());
+    others.remove(sender.id());
+    return partition.isInSyncFollower(sender.id())
+        && others.equals(new HashSet<>(change.nodes()))
+        && change.lacking().isEmpty();
   }
 
   private static boolean resigns(BrokerImage sender, IsrChange change) {

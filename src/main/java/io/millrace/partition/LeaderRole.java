@@ -70,6 +70,12 @@ final class LeaderRole {
   /** Applies another image of the same leader epoch; returns whether the high watermark moved. */
   boolean follow(PartitionImage next) {
     returning.onImage(image, next, environment.time().monotonicNanos()).forEach(replica::forget);
+    for (NodeId node : image.inSyncReplicas()) {
+      if (!next.inSyncReplicas().contains(node)
+          && environment.brokers().activeEpoch(node).isPresent()) {
+        replica.forget(node); // It may have resigned, so only a later fetch lets it join again.
+      }
+    }
     image = next;
     return replica.onCommitted(
         next.partitionEpoch(),

@@ -456,8 +456,8 @@ public final class PartitionReplication {
   }
 
   /**
-   * The proposed change that is not decided yet, including the resignation of a leader that can no
-   * longer lead.
+   * The proposed change that is not decided yet, including the resignation of a replica that cannot
+   * serve.
    */
   public Optional<IsrProposal> pendingProposal() {
     LeaderRole leading = partition.leading();

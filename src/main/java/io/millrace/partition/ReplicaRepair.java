@@ -115,12 +115,11 @@ final class ReplicaRepair {
   }
 
   /**
-   * The request for another leader, if this replica is the elected leader and cannot lead: it is
-   * damaged, or its disk failed.
+   * The request to leave the in-sync replicas, if this replica's disk failed, or if it is the
+   * elected leader and damaged. A damaged follower tells its leader by its fetches.
    */
   Optional<IsrProposal> resignation(@Nullable PartitionImage image) {
-    boolean canLead = mayLead() && partition.offline().isEmpty();
-    return canLead || image == null
+    return image == null || (partition.offline().isEmpty() && (mayLead() || !image.isLedBy(self)))
         ? Optional.empty()
         : Resignation.of(partition.id(), image, self, brokerEpochs);
   }

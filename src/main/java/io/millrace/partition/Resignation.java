@@ -12,22 +12,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A leader's request to the controller for another leader, sent when its log is damaged, failed or
- * cannot be opened. It proposes the other in-sync replicas, so that one of them becomes leader; if
- * this node alone is in sync, the eligible leader replicas.
+ * A replica's request to leave the in-sync replicas, sent when its log is damaged, failed or cannot
+ * be opened. It proposes the other in-sync replicas. If it leads, one of them becomes leader; if it
+ * alone is in sync, one of the eligible leader replicas.
  */
 public final class Resignation {
   private Resignation() {}
 
   /**
-   * The proposal to send; empty if this node is not the leader in that image, or no other replica
-   * can lead.
+   * The proposal to send; empty if this node is not in sync in that image, or no other replica can
+   * lead.
    *
    * @param brokerEpochs broker registrations of an image that is not older
    */
   public static Optional<IsrProposal> of(
       PartitionId id, PartitionImage image, NodeId self, BrokerEpochs brokerEpochs) {
-    if (!image.isLedBy(self)) {
+    if (image.isInSyncFollower(self)) {
+      // It still has what it has confirmed, like a follower that lags.
+      Map<NodeId, Long> rest = active(image.inSyncReplicas(), self, brokerEpochs);
+      return Optional.of(
+          new IsrProposal(id, image.leaderEpoch(), image.partitionEpoch(), rest, Set.of()));
+    } else if (!image.isLedBy(self)) {
       return Optional.empty();
     }
     Map<NodeId, Long> inSync = active(image.inSyncReplicas(), self, brokerEpochs);

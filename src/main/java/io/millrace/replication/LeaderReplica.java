@@ -150,7 +150,7 @@ public final class LeaderReplica {
         && advance();
   }
 
-  /** Forgets the position of a follower that is not in sync and may have deleted its log. */
+  /** Forgets the position of a follower that is not in sync and may have lost its log. */
   public void forget(NodeId follower) {
     followers.forget(follower);
   }

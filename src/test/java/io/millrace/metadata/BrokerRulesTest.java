@@ -519,6 +519,29 @@ class BrokerRulesTest {
   }
 
   @Test
+  void shouldLetAFollowerTakeOnlyItselfOutOfTheInSyncReplicas() {
+    // given
+    rules.brokers(ONE, TWO, THREE);
+    rules.topic(List.of(ONE, TWO, THREE));
+    Map<NodeId, Long> others = Map.of(ONE, 1L, THREE, 1L);
+
+    // when
+    List<ErrorCode> refusals =
+        List.of(
+            rules.alter(TWO, 1, rules.change(0, 0, Map.of(ONE, 1L))),
+            rules.alter(TWO, 1, rules.change(0, 0, Map.of(ONE, 1L, TWO, 1L))),
+            rules.alter(TWO, 1, rules.change(0, 0, others, THREE)));
+    ErrorCode error = rules.alter(TWO, 1, rules.change(0, 0, others));
+
+    // then
+    assertThat(refusals).containsOnly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    assertThat(error).isEqualTo(ErrorCode.NONE);
+    assertThat(rules.partition().inSyncReplicas()).containsExactly(ONE, THREE);
+    assertThat(rules.partition().leader()).contains(ONE);
+    assertThat(rules.partition().leaderEpoch()).isZero();
+  }
+
+  @Test
   void shouldTakeInSyncReplicasOnlyAtTheEpochsThatItHas() {
     // given
     rules.brokers(ONE, TWO);
@@ -527,7 +550,6 @@ class BrokerRulesTest {
 
     // then
     assertThat(rules.alter(ONE, 2, shrink)).isEqualTo(ErrorCode.STALE_BROKER_EPOCH);
-    assertThat(rules.alter(TWO, 1, shrink)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     assertThat(rules.alter(ONE, 1, rules.change(1, 0, Map.of(ONE, 1L))))
         .isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
     assertThat(rules.alter(ONE, 1, rules.change(0, 1, Map.of(ONE, 1L))))

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -440,6 +441,39 @@ class PartitionReplicationTest {
     assertThat(partition.offline()).isPresent();
     assertThat(proposal.orElseThrow().inSync()).isEqualTo(Map.of(OTHER, 3L));
     assertThat(partition.replication().pendingProposal()).isEmpty();
+  }
+
+  @Test
+  void shouldLeaveTheInSyncReplicasWhenAFollowersDiskFailed() {
+    // given
+    follow(OTHER, 2);
+    assertThat(partition.replication().pendingProposal()).isEmpty();
+
+    // when
+    partition.onFailed(new IOException("the disk is gone"));
+    Optional<IsrProposal> proposal = partition.replication().pendingProposal();
+    follow(OTHER, 2, List.of(OTHER));
+
+    // then
+    assertThat(proposal)
+        .contains(new IsrProposal(partition.id(), 2, 1, Map.of(OTHER, 3L), Set.of()));
+    assertThat(partition.replication().pendingProposal()).isEmpty();
+  }
+
+  @Test
+  void shouldTakeAFollowerThatHasLeftInAgainOnlyAfterItsNextFetch() {
+    // given
+    leadWithOtherCaughtUp();
+
+    // when
+    follow(SELF, 1, List.of(SELF));
+    Optional<IsrProposal> whileSilent = partition.replication().proposeInSync(LAG_NANOS);
+    fetch(3, 1, 2, 1);
+
+    // then
+    assertThat(whileSilent).isEmpty();
+    assertThat(partition.replication().proposeInSync(LAG_NANOS).orElseThrow().inSync())
+        .containsKey(OTHER);
   }
 
   @Test

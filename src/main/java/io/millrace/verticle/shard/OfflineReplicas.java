@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The replicas of a shard whose log cannot be opened (KIP-112), or is half cut. They serve nothing,
- * and resign if they are elected leader. If the cause was a full disk or too many open files, the
- * log is opened again every few seconds until it succeeds. One that has lost records is opened
- * again when its topic changes. After any other failure the disk is not trusted before a restart.
+ * and resign while they are in sync. If the cause was a full disk or too many open files, the log
+ * is opened again every few seconds until it succeeds. One that has lost records is opened again
+ * when its topic changes. After any other failure the disk is not trusted before a restart.
  *
  * <p>Threading: the shard's thread; the gauge is read by any thread.
  */
@@ -196,9 +196,9 @@ final class OfflineReplicas {
     return proposals;
   }
 
-  /** Logs a resignation, once for each election. */
-  private static void logResignation(Offline offline, IsrProposal proposal) {
-    if (offline.resignedEpoch != proposal.leaderEpoch()) {
+  /** Logs a leader's resignation, once for each election. */
+  private void logResignation(Offline offline, IsrProposal proposal) {
+    if (offline.image.isLedBy(self) && offline.resignedEpoch != proposal.leaderEpoch()) {
       offline.resignedEpoch = proposal.leaderEpoch();
       LOGGER.warn(
           "resigning leadership, replica is offline: topic={} partition={} leaderEpoch={}"

@@ -145,7 +145,7 @@ final class ShardPartitions {
         .or(() -> offline.position(id));
   }
 
-  /** The resignations of elected leaders whose log cannot be opened. */
+  /** The resignations of in-sync replicas whose log cannot be opened. */
   List<IsrProposal> resignations() {
     return offline.resignations();
   }

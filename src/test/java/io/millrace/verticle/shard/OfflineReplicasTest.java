@@ -72,6 +72,16 @@ class OfflineReplicasTest {
   }
 
   @Test
+  void shouldLeaveTheInSyncReplicasAsAFollower() {
+    // given
+    replicas.add(ID, NAME, image(ONE, 3, SELF, ONE), new IOException("EIO"), 0);
+
+    // when // then
+    assertThat(replicas.resignations())
+        .containsExactly(new IsrProposal(ID, 3, 3, Map.of(ONE, 5L), Set.of()));
+  }
+
+  @Test
   void shouldResignAgainWhenItIsChosenAgain() {
     // given
     replicas.add(ID, NAME, image(ONE, 3, SELF, ONE), new IOException("EIO"), 0);
