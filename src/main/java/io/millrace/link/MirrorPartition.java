@@ -203,6 +203,8 @@ public final class MirrorPartition {
   public boolean onReply(SourceReply reply) {
     if (!isCopying()) {
       return true;
+    } else if (partition.mirror().isDraining()) {
+      return false; // The next leader asks for it again.
     }
     repliedNanos = time.monotonicNanos();
     if (phase instanceof Copying && !(reply instanceof SourceReply.Fetched)) {

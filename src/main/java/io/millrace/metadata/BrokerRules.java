@@ -177,8 +177,19 @@ final class BrokerRules {
         PartitionChanges.nextPart(
             image,
             partition ->
-                partition.leader().flatMap(image::broker).filter(BrokerImage::draining).isPresent(),
-            (topic, draft) -> election.moveLeadership(draft, draft.leader().orElseThrow()));
+                partition
+                    .nextLeader()
+                    .or(partition::leader)
+                    .flatMap(image::broker)
+                    .filter(BrokerImage::draining)
+                    .isPresent(),
+            (topic, draft) -> {
+              draft.cancelHandover();
+              draft
+                  .leader()
+                  .filter(leader -> image.broker(leader).orElseThrow().draining())
+                  .ifPresent(leader -> election.moveLeadership(draft, leader));
+            });
     return new Grant<>(changes.records(), next -> changes.count());
   }
 

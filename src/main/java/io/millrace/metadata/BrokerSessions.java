@@ -214,4 +214,9 @@ final class BrokerSessions {
     }
     session.hasEnded = true;
   }
+
+  /** Called when a broker is about to stop. */
+  void onLeaving(long nowNanos) {
+    changedNanos = nowNanos;
+  }
 }

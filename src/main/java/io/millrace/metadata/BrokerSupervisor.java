@@ -6,6 +6,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.Acl;
 import io.millrace.model.control.HeartbeatReply;
 import io.millrace.model.control.HeartbeatRequest;
+import io.millrace.model.control.IsrChange;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import java.util.ArrayList;
@@ -118,6 +119,20 @@ public final class BrokerSupervisor {
         waiting.remove(one);
         one.done().complete(null);
       }
+    }
+  }
+
+  /**
+   * Called with each change of in-sync replicas. A leader that hands over unasked is stopping, and
+   * must not get its partitions back.
+   */
+  public void onProposed(NodeId sender, IsrChange change, long nowNanos) {
+    if (change.isHandoverBy(sender)
+        && image
+            .partition(change.partition())
+            .filter(partition -> partition.isLedBy(sender) && partition.nextLeader().isEmpty())
+            .isPresent()) {
+      sessions.onLeaving(nowNanos);
     }
   }
 

@@ -18,7 +18,8 @@ import java.util.Set;
  * ISR if its broker registered again since the leader saw it, or is fenced (KIP-841, KIP-903). One
  * that is being drained can: it is a replica until its move completes. A leader that proposes an
  * ISR without itself, of replicas that have all committed records, resigns: one of those becomes
- * leader. A follower may ask for one change only: to leave, because its replica is offline.
+ * leader. In a {@link IsrChange#isHandoverBy handover} it stays in sync. A follower may ask for one
+ * change only: to leave, because its replica is offline.
  */
 final class IsrRules {
   private IsrRules() {}
@@ -27,7 +28,8 @@ final class IsrRules {
    * The partition with the new in-sync replicas, after completing a pending move if they allow it;
    * its partition epoch always grows.
    */
-  static PartitionDecision alter(ClusterImage image, BrokerImage sender, IsrChange change) {
+  static PartitionDecision alter(
+      ClusterImage image, BrokerImage sender, IsrChange change, LeaderElection election) {
     Optional<TopicImage> topic =
         image
             .topic(change.partition().topicId())
@@ -37,9 +39,23 @@ final class IsrRules {
           ErrorCode.UNKNOWN_TOPIC_ID, "there is no partition " + change.partition());
     }
     PartitionImage partition = topic.get().partitions().get(change.partition().partition());
+    PartitionDraft draft = new PartitionDraft(image, topic.get(), partition);
+    if (partition.isLedBy(sender.id()) && change.isHandoverBy(sender.id())) {
+      return wrongEpoch(partition, sender, change)
+          .orElseGet(() -> handedOver(draft, change, election));
+    }
     return wrongEpoch(partition, sender, change)
         .or(() -> wrongMembers(image, partition, sender, change))
-        .orElseGet(() -> changed(image, topic.get(), partition, sender, change));
+        .orElseGet(() -> changed(draft, sender, change, election));
+  }
+
+  /** Never a refusal: the leader holds its writes until it sees a later partition epoch. */
+  private static PartitionDecision handedOver(
+      PartitionDraft draft, IsrChange change, LeaderElection election) {
+    draft.requireNewPartitionEpoch();
+    election.completeHandover(draft, change.nodes());
+    Reassignment.completeIfDone(draft, election);
+    return new PartitionDecision.Changed(draft.finished());
   }
 
   private static Optional<PartitionDecision> wrongEpoch(
@@ -122,13 +138,7 @@ final class IsrRules {
   }
 
   private static PartitionDecision changed(
-      ClusterImage image,
-      TopicImage topic,
-      PartitionImage partition,
-      BrokerImage sender,
-      IsrChange change) {
-    PartitionDraft draft = new PartitionDraft(image, topic, partition);
-    LeaderElection election = new LeaderElection(image.brokers());
+      PartitionDraft draft, BrokerImage sender, IsrChange change, LeaderElection election) {
     draft.setInSync(change.nodes());
     change.lacking().forEach(draft::markIncomplete);
     draft.requireNewPartitionEpoch();

@@ -5,6 +5,7 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -92,21 +93,20 @@ final class LeaderElection {
         .min(Comparator.comparing(draining::contains));
   }
 
-  /** Makes the preferred replica the leader, if it is in sync. */
+  /** Has the leader hand over to the preferred replica, if that is in sync. */
   void electPreferred(PartitionDraft draft) {
     NodeId preferred = draft.replicas().get(0);
     if (draft.leader().filter(leader -> !leader.equals(preferred)).isPresent()
         && isActive(preferred)
         && !draining.contains(preferred)
         && draft.inSync().contains(preferred)) {
-      draft.setLeader(preferred, true);
+      draft.handOverTo(preferred);
       draft.setInSync(draft.inSync().stream().filter(this::isActive).toList());
     }
   }
 
   /**
-   * Moves leadership off a broker to another in-sync replica that is not being removed, if there is
-   * one.
+   * Has a broker hand over to another in-sync replica that is not being drained, if there is one.
    */
   void moveLeadership(PartitionDraft draft, NodeId from) {
     successor(
@@ -115,6 +115,24 @@ final class LeaderElection {
                 !replica.equals(from)
                     && !draining.contains(replica)
                     && draft.inSync().contains(replica))
-        .ifPresent(replica -> draft.setLeader(replica, true));
+        .ifPresent(draft::handOverTo);
+  }
+
+  /** Has the leader hand over to one of these in-sync replicas, unless it is doing so. */
+  void handOver(PartitionDraft draft, List<NodeId> candidates) {
+    planned(draft, candidates).ifPresent(draft::handOverTo);
+  }
+
+  /**
+   * Ends a handover: elects one of the replicas that have every record of the leader, if one can.
+   */
+  void completeHandover(PartitionDraft draft, List<NodeId> candidates) {
+    planned(draft, candidates)
+        .ifPresentOrElse(next -> draft.setLeader(next, true), draft::cancelHandover);
+  }
+
+  private Optional<NodeId> planned(PartitionDraft draft, List<NodeId> candidates) {
+    Predicate<NodeId> may = node -> candidates.contains(node) && draft.inSync().contains(node);
+    return draft.nextLeader().filter(may.and(this::isActive)).or(() -> successor(draft, may));
   }
 }

@@ -9,7 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The number of partitions that each broker leads, while a decision elects new leaders.
+ * The number of partitions that each broker leads or is about to, while a decision elects new
+ * leaders.
  *
  * <p>Threading: one thread.
  */
@@ -40,7 +41,11 @@ final class Leaderships {
   private static Map<NodeId, Integer> count(TopicImage topic, Map<NodeId, Integer> counts) {
     topic
         .partitions()
-        .forEach(each -> each.leader().ifPresent(node -> counts.merge(node, 1, Integer::sum)));
+        .forEach(
+            each ->
+                each.nextLeader()
+                    .or(each::leader)
+                    .ifPresent(node -> counts.merge(node, 1, Integer::sum)));
     return counts;
   }
 }

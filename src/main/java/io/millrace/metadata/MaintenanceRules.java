@@ -220,7 +220,9 @@ final class MaintenanceRules {
         PartitionChanges.nextPart(
             image,
             partition ->
-                partition.leader().isPresent() && !partition.isLedBy(partition.replicas().get(0)),
+                partition.leader().isPresent()
+                    && partition.nextLeader().isEmpty()
+                    && !partition.isLedBy(partition.replicas().get(0)),
             (topic, draft) -> election.electPreferred(draft)));
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
@@ -25,7 +26,9 @@ final class PartitionDraft {
   private final StoredSettings stored;
   private final TopicImage topic;
   private final PartitionImage before;
+  private final boolean hasHandovers;
   private Optional<NodeId> leader;
+  private Optional<NodeId> nextLeader;
   private boolean newLeaderEpoch;
   private boolean newPartitionEpoch;
   private int leastLeaderEpoch;
@@ -51,7 +54,9 @@ final class PartitionDraft {
     this.stored = image.storedSettings();
     this.topic = topic;
     this.before = before;
+    this.hasHandovers = image.supports(Feature.HANDOVER);
     this.leader = before.leader();
+    this.nextLeader = before.nextLeader();
     this.replicas = before.replicas();
     this.inSync = before.inSyncReplicas();
     this.adding = before.addingReplicas();
@@ -83,6 +88,11 @@ final class PartitionDraft {
 
   Optional<NodeId> leader() {
     return leader;
+  }
+
+  /** The replica to which the leader is to hand over, as long as that is in sync. */
+  Optional<NodeId> nextLeader() {
+    return nextLeader.filter(next -> leader.isPresent() && inSync.contains(next));
   }
 
   List<NodeId> replicas() {
@@ -120,11 +130,28 @@ final class PartitionDraft {
   /** Makes this node the leader in a new epoch; the last known in-sync replicas are forgotten. */
   void setLeader(NodeId node, boolean cleanly) {
     leader = Optional.of(node);
+    nextLeader = Optional.empty();
     newLeaderEpoch = true;
     lastKnownInSync = List.of();
     unclean |= !cleanly;
     newHistory |= !cleanly;
     leaderStartOffset = cleanly ? leaderStartOffset : 0;
+  }
+
+  /**
+   * Has the leader hand over to this in-sync replica. Leaders of an earlier metadata version
+   * cannot, and are replaced at once.
+   */
+  void handOverTo(NodeId node) {
+    if (hasHandovers) {
+      nextLeader = Optional.of(node);
+    } else {
+      setLeader(node, true);
+    }
+  }
+
+  void cancelHandover() {
+    nextLeader = Optional.empty();
   }
 
   /** Has the leader that was just elected delete its records below this offset. */
@@ -211,6 +238,7 @@ final class PartitionDraft {
         !newLeaderEpoch
             && !newPartitionEpoch
             && leader.equals(before.leader())
+            && nextLeader().equals(before.nextLeader())
             && replicas.equals(before.replicas())
             && inSync.equals(before.inSyncReplicas())
             && adding.equals(before.addingReplicas())
@@ -235,7 +263,8 @@ final class PartitionDraft {
             newEligible,
             newReplaced,
             lossAcceptedEpoch,
-            stillUnclean ? leaderStartOffset : 0);
+            stillUnclean ? leaderStartOffset : 0,
+            nextLeader());
   }
 
   /**

@@ -107,11 +107,11 @@ final class PartitionRequestRules {
     PartitionDraft draft = new PartitionDraft(image, topic, partition);
     election.electPreferred(draft);
     PartitionImage now = draft.finished();
-    return now.equals(partition)
+    NodeId preferred = partition.replicas().get(0);
+    return !now.isLedBy(preferred) && !now.nextLeader().equals(Optional.of(preferred))
         ? new PartitionDecision.Refused(
             ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-            "broker %s is not in sync, is being drained, or is offline"
-                .formatted(partition.replicas().get(0)))
+            "broker %s is not in sync, is being drained, or is offline".formatted(preferred))
         : new PartitionDecision.Changed(now);
   }
 
@@ -152,6 +152,10 @@ final class PartitionRequestRules {
     if (sender.isEmpty() || sender.get().incarnation() != incarnation) {
       return BrokerRules.staleBroker(node, incarnation);
     }
+    LeaderElection election =
+        changes.stream().anyMatch(change -> change.isHandoverBy(node))
+            ? LeaderElection.sharing(image)
+            : new LeaderElection(image.brokers());
     Set<PartitionId> seen = new HashSet<>();
     Results results = new Results();
     for (IsrChange change : changes) {
@@ -162,7 +166,7 @@ final class PartitionRequestRules {
           image,
           change.partition(),
           seen.add(change.partition())
-              ? IsrRules.alter(image, sender.get(), change)
+              ? IsrRules.alter(image, sender.get(), change, election)
               : new PartitionDecision.Refused(
                   ErrorCode.INVALID_REQUEST, "the partition is listed twice"));
     }

@@ -71,7 +71,8 @@ final class PartitionRules {
         change.eligibleLeaderReplicas(),
         change.replacedReplicas(),
         change.lossAcceptedEpoch(),
-        change.leaderStartOffset());
+        change.leaderStartOffset(),
+        change.nextLeader());
   }
 
   private static void checkReplicas(PartitionImage partition) {

@@ -32,6 +32,9 @@ final class Reassignment {
     List<NodeId> removing = new ArrayList<>(all);
     removing.removeAll(target);
     draft.setReplicas(List.copyOf(all), adding, removing);
+    if (!draft.replicas().equals(draft.before().replicas())) {
+      draft.cancelHandover();
+    }
     completeIfDone(draft, election);
   }
 
@@ -59,7 +62,8 @@ final class Reassignment {
 
   /**
    * Completes the move once every added replica is in sync and enough in-sync replicas stay.
-   * Without a leader it does not complete, because the former in-sync replicas are still needed.
+   * Without a leader it does not complete, because the former in-sync replicas are still needed. A
+   * leader that does not stay hands over first.
    */
   static void completeVerified(PartitionDraft draft, LeaderElection election) {
     boolean isMoving = !draft.adding().isEmpty() || !draft.removing().isEmpty();
@@ -73,6 +77,13 @@ final class Reassignment {
     boolean someoneCanLead = inSync.stream().anyMatch(election::isActive);
     if (!someoneCanLead || (inSync.size() < stay.size() && inSync.size() < inSyncNeeded(draft))) {
       return;
+    }
+    NodeId leader = draft.leader().orElseThrow();
+    if (!stay.contains(leader) && election.isActive(leader)) {
+      election.handOver(draft, inSync);
+      if (draft.nextLeader().isPresent()) {
+        return;
+      }
     }
     draft.setInSync(inSync);
     draft.setReplicas(stay, List.of(), List.of());

@@ -138,6 +138,7 @@ public final class SurvivorState {
         List.of(),
         lastKnown.stream().filter(old.replacedReplicas()::contains).toList(),
         old.lossAcceptedEpoch(),
-        0);
+        0,
+        Optional.empty());
   }
 }

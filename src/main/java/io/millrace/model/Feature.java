@@ -23,7 +23,9 @@ public enum Feature {
   /** Topics list the settings that the server has stored for them by itself. */
   AUTOMATIC_SETTINGS(16),
   /** The coordinator of a queue hears of the workers that are no members. */
-  NOTED_TAKES(16);
+  NOTED_TAKES(16),
+  /** A leader that is alive hands a partition over, once its successor has every record. */
+  HANDOVER(16);
 
   /**
    * The lowest metadata version at which this release serves. A feature of this version or an

@@ -60,6 +60,7 @@ public final class Partition {
   private final PartitionReplication replication;
   private final ReplicaRepair repair;
   private final ReplicaRole role;
+  private final Handover handover;
   private final PartitionMirror mirror;
   private final PartitionTier tier;
   private final SplitFence fence = new SplitFence(this);
@@ -101,6 +102,12 @@ public final class Partition {
     this.reader = new PartitionReader(this, log, time);
     this.appender = new PartitionAppender(this, environment, acknowledgements);
     this.role = new ReplicaRole(id, environment, opened);
+    this.handover =
+        new Handover(
+            id,
+            environment,
+            log,
+            new Handover.Replica(role::leader, this::canLead, appender::pending, this::changed));
     this.closedProgress = progress();
     if (log.damagedFrom().isEmpty()) { // Otherwise the other replicas decide.
       checkHealth();
@@ -127,6 +134,10 @@ public final class Partition {
   /** The partition as a copy of another cluster's. */
   public PartitionMirror mirror() {
     return mirror;
+  }
+
+  public Handover handover() {
+    return handover;
   }
 
   public SplitFence fence() {
@@ -281,6 +292,7 @@ public final class Partition {
       role.begin(image, leads, follows, tier.keepsHistory());
     }
     replication.onImage(image);
+    handover.onImage(image);
     LeaderRole leading = role.leader();
     if (leading != null && image.leaderEpoch() == role.leaderEpoch()) {
       // Settings first: flush.mode decides how far the high watermark may move.
@@ -402,7 +414,7 @@ public final class Partition {
   }
 
   boolean isDraining() {
-    return appender.refusesAll();
+    return appender.refusesAll() || handover.holdsWrites();
   }
 
   /** Refuses all further writes; returns true once no record waits for the followers. */

@@ -60,7 +60,8 @@ final class PartitionAppender {
     return pending() >= environment.maxPendingAcks();
   }
 
-  private int pending() {
+  /** The batches that wait for their acknowledgement, or for their coordinator. */
+  int pending() {
     return acknowledgements.size() + gate.size();
   }
 
@@ -85,7 +86,10 @@ final class PartitionAppender {
       @Nullable Preparation prepared,
       BatchResult.Listener listener) {
     LeaderRole leading = partition.leading();
-    if (refusesAll || leading == null || (acks != Acks.ALL && !partition.hasLease())) {
+    if (refusesAll
+        || leading == null
+        || partition.handover().isRequested()
+        || (acks != Acks.ALL && !partition.hasLease())) {
       listener.onProduced(unavailable());
       return true;
     }

@@ -90,6 +90,11 @@ public final class PartitionMirror {
         && leading.replica().hasEnoughInSync();
   }
 
+  /** Whether this replica takes no records for now, since another one is about to lead. */
+  public boolean isDraining() {
+    return partition.isDraining();
+  }
+
   /** The producers of the open transactions, the oldest transaction first. */
   public List<ActiveProducer> openTransactions() {
     return partition.log().describe().producers().stream()

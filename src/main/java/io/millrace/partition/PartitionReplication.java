@@ -435,7 +435,7 @@ public final class PartitionReplication {
    */
   public Optional<IsrProposal> proposeInSync(long lagNanos) {
     LeaderRole leading = partition.leading();
-    if (leading == null) {
+    if (leading == null || partition.handover().isRequested()) {
       return Optional.empty();
     }
     long highWatermark = leading.replica().highWatermark();
@@ -452,16 +452,19 @@ public final class PartitionReplication {
    */
   public boolean isSettled() {
     LeaderRole leading = partition.leading();
-    return partition.canLead() && (leading == null || leading.isSettled());
+    return partition.canLead()
+        && !partition.handover().isRequested()
+        && (leading == null || leading.isSettled());
   }
 
   /**
-   * The proposed change that is not decided yet, including the resignation of a replica that cannot
-   * serve.
+   * The proposed change that is not decided yet, including a handover and the resignation of a
+   * replica that cannot serve.
    */
   public Optional<IsrProposal> pendingProposal() {
     LeaderRole leading = partition.leading();
-    return leading == null ? partition.repair().resignation(partition.image()) : leading.pending();
+    return (leading == null ? partition.repair().resignation(partition.image()) : leading.pending())
+        .or(partition.handover()::request);
   }
 
   /**

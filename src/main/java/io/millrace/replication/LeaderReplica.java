@@ -238,9 +238,23 @@ public final class LeaderReplica {
             && inSync.eligible().stream().allMatch(this::hasAll));
   }
 
+  /**
+   * Whether every in-sync replica has the records below this offset. They are committed, unless too
+   * few replicas are in sync for that.
+   */
+  public boolean isReplicated(long offset) {
+    return maximal.stream().noneMatch(this::lacksCommitted)
+        && (highWatermark >= offset
+            || (!hasEnoughInSync() && maximal.stream().allMatch(node -> has(node, offset))));
+  }
+
   private boolean hasAll(NodeId replica) {
+    return has(replica, endOffset);
+  }
+
+  private boolean has(NodeId replica, long offset) {
     FollowerPosition position = followers.position(replica);
-    return replica.equals(self) || (position != null && position.endOffset() == endOffset);
+    return replica.equals(self) || (position != null && position.endOffset() >= offset);
   }
 
   /** The newest pending change. */

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 final class LeadershipTransferStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransferStep.class);
 
-  /** Enough time to elect a controller first, and a little more. */
-  private static final long TIMEOUT_MS = 8_000;
+  /** Enough time for the handovers, to elect a controller first, and a little more. */
+  private static final long TIMEOUT_MS = 10_000;
 
   private final SettingValues settings;
   private final MetadataStep metadata;

@@ -68,7 +68,8 @@ class ReplicationRulesTest {
             none,
             List.of(ONE),
             -1,
-            0);
+            0,
+            Optional.empty());
     TopicImage topic =
         new TopicImage(
             TOPIC, new TopicName("t"), List.of(emptied), TopicSettings.of(Map.of()), false);
@@ -203,7 +204,8 @@ class ReplicationRulesTest {
                         none,
                         none,
                         -1,
-                        0))
+                        0,
+                        Optional.empty()))
             .toList();
     ClusterImage image =
         TestImage.of(

@@ -559,7 +559,7 @@ class BrokerRulesTest {
     assertThat(rules.alter(ONE, 1, shrink)).isEqualTo(ErrorCode.NONE);
     assertThat(rules.partition().inSyncReplicas()).containsExactly(ONE);
     assertThat(rules.alter(ONE, 1, shrink)).isEqualTo(ErrorCode.INVALID_UPDATE_VERSION);
-    assertThat(rules.alter(ONE, 1, rules.change(0, 1, Map.of(TWO, 1L))))
+    assertThat(rules.alter(ONE, 1, rules.change(0, 1, Map.of(TWO, 1L), ONE)))
         .as("nobody else is in sync")
         .isEqualTo(ErrorCode.INVALID_REQUEST);
   }
@@ -570,7 +570,7 @@ class BrokerRulesTest {
     threeInSync();
 
     // when
-    ErrorCode resigned = rules.alter(ONE, 1, rules.change(0, 0, Map.of(TWO, 1L, THREE, 1L)));
+    ErrorCode resigned = rules.alter(ONE, 1, rules.change(0, 0, Map.of(TWO, 1L, THREE, 1L), ONE));
 
     // then
     assertThat(resigned).isEqualTo(ErrorCode.NONE);

@@ -20,6 +20,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,9 @@ final class RulesFixture {
 
   /** Sees each proposal after it is committed. */
   Consumer<Proposal> onCommit = proposal -> {};
+
+  /** Whether leaders hand over as soon as a decision asks them to. */
+  boolean handsOver = true;
 
   RulesFixture() {
     this(Map.of("cluster.balance.enable", "false"));
@@ -80,7 +84,38 @@ final class RulesFixture {
   }
 
   <T> T decide(Function<BrokerDecisions, Decision<T>> request) {
-    return take(request.apply(controller.brokers()));
+    T result = take(request.apply(controller.brokers()));
+    handOver();
+    return result;
+  }
+
+  private void handOver() {
+    Map<NodeId, List<IsrChange>> byLeader = new LinkedHashMap<>();
+    for (TopicImage topic : state.cluster().topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        if (handsOver && partition.nextLeader().isPresent()) {
+          byLeader
+              .computeIfAbsent(partition.leader().orElseThrow(), leader -> new ArrayList<>())
+              .add(handoverOf(topic.partitionId(partition.partition()), partition));
+        }
+      }
+    }
+    byLeader.forEach(
+        (leader, changes) ->
+            take(controller.brokers().alterIsr(leader, broker(leader).incarnation(), changes)));
+  }
+
+  /** The request of a leader whose in-sync replicas have every record. */
+  static IsrChange handoverOf(PartitionId id, PartitionImage partition) {
+    return new IsrChange(
+        id,
+        partition.leaderEpoch(),
+        partition.partitionEpoch(),
+        partition.inSyncReplicas().stream()
+            .filter(node -> !partition.isLedBy(node))
+            .map(node -> new IsrChange.Member(node, IsrChange.ANY_INCARNATION))
+            .toList(),
+        List.of());
   }
 
   ErrorCode refusal(Function<BrokerDecisions, Decision<?>> request) {
@@ -192,7 +227,7 @@ final class RulesFixture {
         controller.brokers().alterIsr(asker, incarnation, List.of(change));
     return decision instanceof Decision.Refused<List<PartitionResult>> refused
         ? refused.code()
-        : take(decision).get(0).error();
+        : decide(brokers -> decision).get(0).error();
   }
 
   List<PartitionId> positionsWanted(NodeId node) {

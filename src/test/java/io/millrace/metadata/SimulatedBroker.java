@@ -281,6 +281,12 @@ final class SimulatedBroker {
     if (!role.pending.isEmpty()) {
       return;
     }
+    if (partition.nextLeader().isPresent() && role.proposed.isEmpty()) {
+      role.pending = Set.copyOf(partition.inSyncReplicas());
+      role.pendingEpoch = partition.partitionEpoch();
+      propose(RulesFixture.handoverOf(at, partition), role);
+      return;
+    }
     Map<NodeId, Long> wanted = new LinkedHashMap<>();
     for (NodeId replica : partition.replicas()) {
       int node = replica.value();

@@ -29,6 +29,7 @@ import io.millrace.tier.ShardTier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,6 +51,7 @@ public final class SimulatedPartition {
   private final SettingValues settings;
   private final ReplicationHistory history;
   private final Partition partition;
+  private final ArrayDeque<Runnable> held = new ArrayDeque<>();
   private @Nullable SimulatedFetches fetches;
   private boolean isAnsweredEmpty;
   private long epochSinceNanos;
@@ -230,7 +232,34 @@ public final class SimulatedPartition {
       fetching = false;
     }
     partition.follow(image, settings);
+    handOver();
     fetch();
+  }
+
+  /** Begins the handover of a node that stops. */
+  public void leave() {
+    partition.handover().leave();
+  }
+
+  public boolean isHandingOver() {
+    return partition.handover().isUnderWay();
+  }
+
+  private void handOver() {
+    partition.handover().advance(true).ifPresent(request -> node.propose(request, refused -> {}));
+    release();
+  }
+
+  /** Appends in the order of arrival, once no handover holds the writes. */
+  private void write(Runnable append) {
+    held.add(append);
+    release();
+  }
+
+  private void release() {
+    while (!held.isEmpty() && !(partition.handover().holdsWrites() && node.hasLease())) {
+      held.remove().run();
+    }
   }
 
   public void close() {
@@ -251,6 +280,7 @@ public final class SimulatedPartition {
 
   /** Asks for other in-sync replicas, or again for those it asked for. */
   public void propose(long lagNanos) {
+    handOver();
     PartitionReplication replication = partition.replication();
     replication
         .proposeInSync(lagNanos)
@@ -261,6 +291,7 @@ public final class SimulatedPartition {
       List<NodeId> wanted =
           replication
               .pendingProposal()
+              .filter(proposal -> proposal.inSync().containsKey(node.self()))
               .map(proposal -> List.copyOf(proposal.inSync().keySet()))
               .orElse(partition.image().inSyncReplicas());
       fetches.faults().check(node.self(), epochSinceNanos, wanted);
@@ -384,7 +415,10 @@ public final class SimulatedPartition {
   }
 
   void produce(ByteBuffer batch, Acks acks, AppendOrigin origin, BatchResult.Listener listener) {
-    partition.append(batch, acks, origin, Optional.empty(), watched(batch, acks, listener));
+    write(
+        () ->
+            partition.append(
+                batch, acks, origin, Optional.empty(), watched(batch, acks, listener)));
   }
 
   /** Appends a marker, or a batch of the coordinator that has this partition for its log. */
@@ -393,7 +427,10 @@ public final class SimulatedPartition {
       AppendOrigin origin,
       Optional<AppendCondition> condition,
       BatchResult.Listener listener) {
-    partition.append(batch, Acks.ALL, origin, condition, watched(batch, Acks.ALL, listener));
+    write(
+        () ->
+            partition.append(
+                batch, Acks.ALL, origin, condition, watched(batch, Acks.ALL, listener)));
   }
 
   private BatchResult.Listener watched(ByteBuffer batch, Acks acks, BatchResult.Listener listener) {
@@ -422,7 +459,7 @@ public final class SimulatedPartition {
     ProducerIdAndEpoch producer =
         new ProducerIdAndEpoch(
             BatchHeader.producerId(batch, 0), BatchHeader.producerEpoch(batch, 0));
-    partition.append(
+    TransactionalAppend append =
         new TransactionalAppend() {
           @Override
           public ProducerIdAndEpoch producer() {
@@ -449,7 +486,8 @@ public final class SimulatedPartition {
           public void refuse(ErrorCode error, String reason) {
             watching.onProduced(BatchResult.failed(error, reason));
           }
-        });
+        };
+    write(() -> partition.append(append));
   }
 
   /** A consumer reads from somewhere below what is committed. */

@@ -378,7 +378,8 @@ final class RecordDecoding {
                         nodes(change.getEligibleLeaderReplicas()),
                         nodes(change.getReplacedReplicas()),
                         change.getLossAcceptedEpoch(),
-                        change.getLeaderStartOffset()))
+                        change.getLeaderStartOffset(),
+                        node(change.getNextLeader())))
             .toList());
   }
 
@@ -413,7 +414,8 @@ final class RecordDecoding {
               nodes(state.getEligibleLeaderReplicas()),
               nodes(state.getReplacedReplicas()),
               state.getLossAcceptedEpoch(),
-              state.getLeaderStartOffset()));
+              state.getLeaderStartOffset(),
+              node(state.getNextLeader())));
     }
     return partitions;
   }

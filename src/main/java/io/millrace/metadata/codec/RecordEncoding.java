@@ -333,7 +333,8 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
                         numbers(change.eligibleLeaderReplicas()),
                         numbers(change.replacedReplicas()),
                         change.lossAcceptedEpoch(),
-                        change.leaderStartOffset()))
+                        change.leaderStartOffset(),
+                        number(change.nextLeader())))
             .toList());
   }
 
@@ -369,7 +370,8 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
                     numbers(partition.eligibleLeaderReplicas()),
                     numbers(partition.replacedReplicas()),
                     partition.lossAcceptedEpoch(),
-                    partition.leaderStartOffset()))
+                    partition.leaderStartOffset(),
+                    number(partition.nextLeader())))
         .toList();
   }
 

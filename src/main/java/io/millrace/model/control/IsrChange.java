@@ -9,7 +9,8 @@ import java.util.List;
  *
  * @param leaderEpoch the epoch in which the sender leads
  * @param partitionEpoch the partition epoch that the change is based on
- * @param members the requested in-sync replicas; the leader is among them unless it resigns
+ * @param members the requested in-sync replicas; the leader is among them unless it resigns or
+ *     hands over
  * @param lacking damaged replicas that lack committed records; the controller removes them from the
  *     in-sync and eligible leader replicas
  */
@@ -33,6 +34,14 @@ public record IsrChange(
    * @param incarnation the broker epoch under which the replica caught up
    */
   public record Member(NodeId node, long incarnation) {}
+
+  /**
+   * Whether the partition's leader asks for one of the members as its successor, and stays in sync.
+   * One that resigns lists itself as lacking records.
+   */
+  public boolean isHandoverBy(NodeId leader) {
+    return !members.isEmpty() && !nodes().contains(leader) && !lacking.contains(leader);
+  }
 
   /** The members' node ids. */
   public List<NodeId> nodes() {

@@ -32,6 +32,8 @@ import java.util.Optional;
  *     and is to continue without them; -1 if there was none
  * @param leaderStartOffset the least log start offset of a leader, if one was elected that had
  *     missed a deletion of records; 0 again once every replica is in sync
+ * @param nextLeader the in-sync replica to which the leader is to hand over; empty without a
+ *     planned change of the leader
  */
 public record PartitionImage(
     int partition,
@@ -47,7 +49,8 @@ public record PartitionImage(
     List<NodeId> eligibleLeaderReplicas,
     List<NodeId> replacedReplicas,
     int lossAcceptedEpoch,
-    long leaderStartOffset) {
+    long leaderStartOffset,
+    Optional<NodeId> nextLeader) {
   public PartitionImage {
     replicas = List.copyOf(replicas);
     inSyncReplicas = List.copyOf(inSyncReplicas);
@@ -85,7 +88,8 @@ public record PartitionImage(
         eligibleLeaderReplicas,
         List.of(),
         -1,
-        0);
+        0,
+        Optional.empty());
   }
 
   /** A partition without a reassignment or an unclean leader election. */
@@ -126,7 +130,8 @@ public record PartitionImage(
         eligible,
         replacedReplicas,
         lossAcceptedEpoch,
-        leaderStartOffset);
+        leaderStartOffset,
+        nextLeader);
   }
 
   /** A copy in a later leader epoch and partition epoch. */
@@ -145,7 +150,8 @@ public record PartitionImage(
         eligibleLeaderReplicas,
         replacedReplicas,
         lossAcceptedEpoch,
-        leaderStartOffset);
+        leaderStartOffset,
+        nextLeader);
   }
 
   /** A copy without the facts about lost files, which earlier metadata versions lack. */

@@ -12,6 +12,7 @@ import io.millrace.metadata.BrokerSupervisor;
 import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
 import io.millrace.metadata.VersionFloor;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.RetentionSettings;
@@ -55,6 +56,9 @@ public final class ClusterMetadataVerticle extends VerticleBase {
 
   /** The longest pause of writes that a silent follower may add to a stop. */
   private static final long DRAIN_NANOS = 500_000_000;
+
+  /** The longest time that a stop gives its handovers, during which writes go on. */
+  private static final long HANDOVER_NANOS = 2_000_000_000;
 
   private static final int HEARTBEATS_MISSED = 2;
 
@@ -323,7 +327,11 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     proposals =
         new IsrProposals(
             self, controller, broker::incarnation, task -> context.runOnContext(now -> task.run()));
-    publications.onPublished(broker::onImageApplied);
+    publications.onPublished(
+        image -> {
+          drain.onPublished(image.version());
+          broker.onImageApplied(image);
+        });
     broker.onRegistered(() -> publish(publications));
     return broker;
   }
@@ -436,10 +444,26 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     Promise<Void> done = Promise.promise();
     context.runOnContext(
         now -> {
-          drain.begin();
-          handOverWhenDrained(environment.time().monotonicNanos() + DRAIN_NANOS, done);
+          boolean handsOver = committed.supports(Feature.HANDOVER) && !isSoleVoterOfSeveral();
+          if (handsOver) {
+            drain.leave();
+          }
+          drainWhenHandedOver(
+              environment.time().monotonicNanos() + (handsOver ? HANDOVER_NANOS : 0), done);
         });
     return done.future();
+  }
+
+  private void drainWhenHandedOver(long deadlineNanos, Promise<Void> done) {
+    long nowNanos = environment.time().monotonicNanos();
+    if (drain.handedOverShards() < environment.shards()
+        && deadlineNanos - nowNanos > 0
+        && lease.isValid()) {
+      vertx.setTimer(DRAIN_POLL_MS, id -> drainWhenHandedOver(deadlineNanos, done));
+    } else {
+      drain.begin();
+      handOverWhenDrained(nowNanos + DRAIN_NANOS, done);
+    }
   }
 
   /** A sole voter keeps its leaderships, since no other node has a lease while it is down. */

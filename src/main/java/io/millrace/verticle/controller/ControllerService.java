@@ -228,6 +228,7 @@ final class ControllerService {
   }
 
   private Future<ControllerResult.PartitionsDone> alterPartition(AlterPartition ask) {
+    ask.changes().forEach(each -> supervisor.onProposed(ask.nodeId(), each, time.monotonicNanos()));
     return attempt(
             "change in-sync replicas",
             c -> c.brokers().alterIsr(ask.nodeId(), ask.incarnation(), ask.changes()))

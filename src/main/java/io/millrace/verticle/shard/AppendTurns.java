@@ -8,11 +8,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The order in which a shard appends batches. Within a partition it is the order of arrival. Most
- * batches are appended at once, but three kinds let the shard's other events pass:
+ * batches are appended at once, but four kinds let the shard's other events pass:
  *
  * <ul>
  *   <li>A batch whose records take long to validate or compress goes to a worker first. A partition
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Large requests get {@link #TURN_BYTES} at a time. Then the events that have arrived
  *       meanwhile run, and the next partition continues.
  *   <li>A batch that postpones its append stays first in its partition until {@link #resume}.
+ *   <li>So does a batch whose partition is held, since its leader is handing over.
  * </ul>
  *
  * <p>Waiting batches keep their admission, which limits their number and size.
@@ -47,6 +49,8 @@ final class AppendTurns {
   private final Map<PartitionId, Line> lines = new HashMap<>();
   private final ArrayDeque<Line> awaitingTurn = new ArrayDeque<>();
   private final ArrayDeque<Line> postponed = new ArrayDeque<>();
+  private final ArrayDeque<Line> held = new ArrayDeque<>();
+  private Predicate<PartitionId> isHeld = partition -> false;
   private long turnBytes;
   private long periodStartNanos;
   private long spentNanos;
@@ -102,10 +106,19 @@ final class AppendTurns {
     this.periodStartNanos = time.monotonicNanos();
   }
 
+  /** Sets the partitions whose batches wait; {@link #resume} must follow the end of a hold. */
+  void holdWhile(Predicate<PartitionId> holds) {
+    isHeld = holds;
+  }
+
   void add(PartitionId partition, Write write) {
     Line line = lines.isEmpty() ? null : lines.get(partition);
     if (line != null) {
       line.writes().add(write);
+    } else if (isHeld.test(partition)) {
+      line = open(partition);
+      line.writes().add(write);
+      held.add(line);
     } else if (!hasTurn(write)) {
       line = open(partition);
       line.writes().add(write);
@@ -122,8 +135,13 @@ final class AppendTurns {
     }
   }
 
-  /** Continues the partitions whose postponed batch can start again. */
+  /**
+   * Continues the partitions that are not held any more, or whose postponed batch can start again.
+   */
   void resume() {
+    for (int left = held.size(); left > 0; left--) {
+      advance(held.remove());
+    }
     for (int left = postponed.size(); left > 0; left--) {
       Line line = postponed.remove();
       if (line.writes().element().canResume()) {
@@ -193,7 +211,10 @@ final class AppendTurns {
 
   private void advance(Line line) {
     while (!line.writes().isEmpty()) {
-      if (!hasTurn(line.writes().element())) {
+      if (isHeld.test(line.partition())) {
+        held.add(line);
+        return;
+      } else if (!hasTurn(line.writes().element())) {
         awaitingTurn.add(line);
         return;
       }
@@ -230,6 +251,11 @@ final class AppendTurns {
           return true;
         },
         done -> {
+          if (isHeld.test(line.partition())) {
+            writes.reversed().forEach(line.writes()::addFirst);
+            held.add(line);
+            return;
+          }
           for (int i = 0; i < writes.size(); i++) {
             if (writes.get(i).postpones()) {
               postpone(line, writes.subList(i, writes.size()));

@@ -134,7 +134,7 @@ final class Shard {
             node -> parts.add(new ErasureScheduler(environment, node, tasks, flushes, upkeep)));
     parts.add(new UnconfirmedRetention(environment, partitions));
     if (!environment.isAlone()) {
-      parts.add(new CleanStop(environment));
+      parts.addAll(List.of(handovers(environment), new CleanStop(environment)));
       parts.add(new InSyncReplicaCheck(environment, partitions, logChanges, handBack));
     }
     partitions.reportTo(parts);
@@ -149,6 +149,18 @@ final class Shard {
         tasks,
         environment.logs().writeAheadLog().orElse(null),
         environment.limits().awaitedFlushes());
+  }
+
+  private Handovers handovers(ShardEnvironment environment) {
+    Handovers handovers =
+        new Handovers(
+            environment.shard(),
+            environment.replication(),
+            time,
+            () -> partitions.latestImage().version(),
+            turns::resume);
+    turns.holdWhile(id -> handovers.holds(id) && !stopping);
+    return handovers;
   }
 
   private ReplicaFetchHandler replicaFetchHandler(

@@ -129,7 +129,8 @@ class MetadataRecordCodecTest {
             List.of(),
             List.of(NODE),
             3,
-            1L << 40);
+            1L << 40,
+            Optional.of(NODE));
     return Stream.of(
         new MetadataRecord.TopicCreated(
             TOPIC, new TopicName("t"), List.of(led, leaderless), Map.of("retention.ms", "1"), true),

@@ -62,6 +62,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterNode {
   private static final int SESSION_MS = 3_000;
   private static final int HEARTBEAT_MS = 500;
+  private static final int HANDOVER_MS = 2_000;
 
   private final ClusterWorld world;
   private final NodeId self;
@@ -150,6 +151,15 @@ final class ClusterNode {
   void stopGently(Runnable whenDone) {
     Life life = current;
     if (life != null) {
+      partitions.values().forEach(SimulatedPartition::leave);
+      stopOnceHandedOver(life, HANDOVER_MS, whenDone);
+    }
+  }
+
+  private void stopOnceHandedOver(Life life, int leftMs, Runnable whenDone) {
+    if (leftMs > 0 && partitions.values().stream().anyMatch(SimulatedPartition::isHandingOver)) {
+      life.later(50, 50, () -> stopOnceHandedOver(life, leftMs - 50, whenDone));
+    } else {
       life.consented = true;
       life.broker.beginControlledShutdown().onSuccess(done -> whenDone.run());
     }

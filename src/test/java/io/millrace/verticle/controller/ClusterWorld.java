@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Held all the while: CommittedNeverLost, LogPrefixAgreement, HighWatermarkMonotonic,
  * SingleLeaderPerEpoch, OnlyCommittedIsRead, AckedIsOnEnough of {@link ReplicationHistory} for each
- * partition, InSyncHasAllThatIsCommitted, NoLeaseOfAFencedBroker, NoAckOfAZombie, ProducerIdsOnce;
- * at the end all heals and all replicas agree.
+ * partition, InSyncHasAllThatIsCommitted, NoLeaseOfAFencedBroker, NoAckOfAZombie, ProducerIdsOnce,
+ * and those of {@link ClusterHandovers}; at the end all heals and all replicas agree.
  */
 final class ClusterWorld implements SimulatedMetadataLog.World {
   static final String CLUSTER_ID = "cluster";
@@ -90,6 +90,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   private @Nullable ClusterCounter counter;
   private @Nullable ClusterTiers tiers;
   private @Nullable FetchFaults fetchFaults;
+  private final ClusterHandovers handovers = new ClusterHandovers(this);
   private boolean hasHungDisks;
   private int down;
   private boolean vulnerable;
@@ -218,6 +219,24 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   /** Lets disks hang, and gives the nodes their guards against that; before it runs. */
   void addHungDisks() {
     hasHungDisks = true;
+  }
+
+  ClusterHandovers handovers() {
+    return handovers;
+  }
+
+  /** Kills a node, has it stand still, or cuts it off; false if it must be spared now. */
+  boolean strike(ClusterNode victim) {
+    if (healing || (vulnerable && !isWhole())) {
+      return false;
+    }
+    vulnerable = false;
+    switch (random.nextInt(3)) {
+      case 0 -> kill(victim);
+      case 1 -> victim.pause(time.between(200, 6_000));
+      default -> cutOff(victim, List.copyOf(nodes.values()));
+    }
+    return true;
   }
 
   boolean hasHungDisks() {
@@ -411,6 +430,19 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
           heal();
           runUntilWhole();
           faults.run();
+        });
+  }
+
+  /** Runs until a handover has met this fault, and the cluster has healed. */
+  void runHandovers(ClusterHandovers.Fault fault) {
+    run(
+        () -> {
+          for (long ms = 0; ms < 3 * FAULTS_MS && !handovers.hasStruck(fault); ms += 3 * STEP_MS) {
+            handovers.expect(fault);
+            handovers.rotateReplicas();
+            time.runMs(3 * STEP_MS);
+          }
+          time.runMs(SETTLED_MS);
         });
   }
 
@@ -669,6 +701,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
    * replica loses what it had when it was caught up, comes back, and is not given it again yet.
    */
   void onProposal(ClusterNode leader, IsrProposal proposal) {
+    handovers.onProposal(leader, proposal);
     int controller = log.leader();
     if (ackMode || healing || vulnerable || controller < 0 || random.nextInt(4) > 0) {
       return;
@@ -758,6 +791,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
         history(id).requireNewest("node " + replica + " of " + now, node(replica).disk(id).log());
       }
     }
+    handovers.onCommit(id, earlier, now, before, image);
     if (now.leaderEpoch() > earlier.leaderEpoch()) {
       earlier.leader().ifPresent(leader -> onEpochEnded(id, earlier, before, image, leader));
     }
@@ -791,6 +825,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
 
   /** Nobody was elected because the leader was thought to be gone. */
   void requireLead(NodeId node, PartitionId id, int epoch, String what) {
+    handovers.requireNoLaterRecords(id, epoch);
     ReplicationHistory.check(
         !ended.contains(new LeaderEpoch(id, epoch)),
         "NoAckOfAZombie: node %s %s in epoch %s of %s, now there is %s",

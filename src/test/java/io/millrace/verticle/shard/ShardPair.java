@@ -28,6 +28,7 @@ import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.MovingReplicas;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.UnservedPartitions;
@@ -73,6 +74,9 @@ final class ShardPair implements AutoCloseable {
 
   /** The changes of in-sync replicas that the leader has proposed; none is decided. */
   final List<IsrProposal> proposals = new ArrayList<>();
+
+  /** The leader's. */
+  final WriteDrain drain = new WriteDrain();
 
   private final Vertx vertx = Vertx.vertx();
   private final TypedBus bus = new TypedBus(vertx);
@@ -181,7 +185,10 @@ final class ShardPair implements AutoCloseable {
             new ReplicationEnvironment(
                 () -> true,
                 () -> ReplicaNode.BROKER_EPOCH,
-                (proposal, whenRefused) -> proposals.add(proposal)),
+                (proposal, whenRefused) -> proposals.add(proposal),
+                replicas -> {},
+                new MovingReplicas(),
+                self.equals(LEADER) ? drain : new WriteDrain()),
             SlowTransactions::new,
             check,
             new UnservedPartitions(),
@@ -356,6 +363,55 @@ final class ShardPair implements AutoCloseable {
   void makeFollowerEligible() {
     ClusterImage next = image(1, false, List.of(), List.of(FOLLOWER), Map.of());
     leader.run(() -> leader.onImage(new ImageUpdate(0, Addresses.loop(0), next)));
+  }
+
+  /** Tells the leader that it is to hand all partitions over, in an image of this version. */
+  void askForHandover(int partitions, int version) {
+    tellLeader(partitions, version, LEADER, Optional.of(FOLLOWER));
+  }
+
+  /** Tells the leader that it keeps all partitions. */
+  void cancelHandover(int partitions, int version) {
+    tellLeader(partitions, version, LEADER, Optional.empty());
+  }
+
+  /** Tells the leader that the follower leads all partitions. */
+  void completeHandover(int partitions, int version) {
+    tellLeader(partitions, version, FOLLOWER, Optional.empty());
+  }
+
+  private void tellLeader(int count, int version, NodeId leads, Optional<NodeId> next) {
+    List<NodeId> both = List.of(LEADER, FOLLOWER);
+    List<NodeId> none = List.of();
+    int epoch = leads.equals(LEADER) ? 1 : 2;
+    List<PartitionImage> partitions =
+        IntStream.range(0, count)
+            .mapToObj(
+                number ->
+                    new PartitionImage(
+                        number,
+                        Optional.of(leads),
+                        epoch,
+                        version,
+                        both,
+                        both,
+                        none,
+                        none,
+                        none,
+                        false,
+                        none,
+                        none,
+                        -1,
+                        0,
+                        next))
+            .toList();
+    ClusterImage first = image(count, true, none, none, Map.of());
+    TopicImage topic = first.topic(TOPIC).orElseThrow();
+    ClusterImage image =
+        first
+            .withVersion(version)
+            .withTopic(new TopicImage(TOPIC, topic.name(), partitions, topic.settings(), false));
+    leader.run(() -> leader.onImage(new ImageUpdate(0, Addresses.loop(0), image)));
   }
 
   /** Tells the follower of one partition that it is out of sync. */

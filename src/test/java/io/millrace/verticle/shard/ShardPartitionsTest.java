@@ -317,7 +317,8 @@ class ShardPartitionsTest {
             List.of(),
             List.of(),
             lossAcceptedEpoch,
-            0);
+            0,
+            Optional.empty());
     TopicImage next =
         new TopicImage(topic.id(), topic.name(), List.of(led), TopicSettings.of(settings), false);
     partitions.follow(ClusterImage.empty().withTopic(next).withVersion(leaderEpoch), () -> {});

@@ -8,11 +8,15 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.PartitionResult;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,9 +30,12 @@ import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionR
 /**
  * Elects the preferred replicas as leaders, or, with unclean election, any replica of a partition
  * without a leader (KIP-460). When all partitions are requested, only those that needed an election
- * are in the response.
+ * are in the response. It is sent once the leaders have handed over.
  */
 final class ElectLeadersHandler extends ApiHandler<ElectLeadersRequestData> {
+  private static final int POLL_MS = 20;
+  private static final int MAX_WAIT_MS = 20_000;
+
   ElectLeadersHandler(KafkaLoop loop) {
     super(
         loop,
@@ -46,8 +53,7 @@ final class ElectLeadersHandler extends ApiHandler<ElectLeadersRequestData> {
     boolean unclean = request.electionType() == ElectionType.UNCLEAN.value;
     if (request.topicPartitions() == null) {
       call.answerWith(
-          access.controller().execute(new ControllerCommand.ElectLeaders(List.of(), unclean)),
-          answer -> ofAll(answer, access));
+          elect(access, List.of(), unclean, request.timeoutMs()), answer -> ofAll(answer, access));
       return;
     }
     PartitionResults partitionResults = new PartitionResults(access);
@@ -62,8 +68,53 @@ final class ElectLeadersHandler extends ApiHandler<ElectLeadersRequestData> {
       return;
     }
     call.answerWith(
-        access.controller().execute(new ControllerCommand.ElectLeaders(known, unclean)),
+        elect(access, known, unclean, request.timeoutMs()),
         done -> ofNamed(request, partitionResults.with(done)));
+  }
+
+  /** Waits for half of the client's timeout, so that it still gets the response. */
+  private Future<ControllerResult.PartitionsDone> elect(
+      ClientAccess access, List<PartitionId> partitions, boolean unclean, int timeoutMs) {
+    long deadlineNanos = loop.inMs(Math.min(timeoutMs / 2, MAX_WAIT_MS));
+    return access
+        .controller()
+        .execute(new ControllerCommand.ElectLeaders(partitions, unclean))
+        .compose(
+            begun -> unclean ? Future.succeededFuture(begun) : handedOver(begun, deadlineNanos));
+  }
+
+  private Future<ControllerResult.PartitionsDone> handedOver(
+      ControllerResult.PartitionsDone begun, long deadlineNanos) {
+    ClusterImage image = loop.image();
+    boolean isUnderWay =
+        begun.results().stream()
+            .filter(each -> each.error() == ErrorCode.NONE)
+            .anyMatch(
+                each ->
+                    image
+                        .partition(each.partition())
+                        .flatMap(PartitionImage::nextLeader)
+                        .isPresent());
+    if (isUnderWay && deadlineNanos - loop.nowNanos() > 0) {
+      return loop.later(POLL_MS).compose(now -> handedOver(begun, deadlineNanos));
+    }
+    List<PartitionResult> results =
+        begun.results().stream().map(each -> outcome(each, image)).toList();
+    return Future.succeededFuture(new ControllerResult.PartitionsDone(results, image.version()));
+  }
+
+  private static PartitionResult outcome(PartitionResult begun, ClusterImage image) {
+    PartitionImage now = image.partition(begun.partition()).orElse(null);
+    if (begun.error() != ErrorCode.NONE || now == null || now.isLedBy(now.replicas().getFirst())) {
+      return begun;
+    }
+    return new PartitionResult(
+        begun.partition(),
+        ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
+        now.nextLeader().isPresent()
+            ? "the in-sync replicas have not caught up yet; the leader hands over once they have"
+            : "broker %s became unavailable before it could lead"
+                .formatted(now.replicas().getFirst()));
   }
 
   private static ElectLeadersResponseData ofNamed(
