@@ -11,6 +11,7 @@ import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Goaway;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.MoveHint;
+import io.millrace.protocol.stream.message.RoundProduced;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
@@ -49,6 +50,7 @@ final class Connection {
 
   private final ClientMetrics metrics = new ClientMetrics();
   private final RepeatedGoaways goaways = new RepeatedGoaways();
+  private final OpenRound round;
   private final SendWindow window = new SendWindow();
   private RoundTrips roundTrips = new RoundTrips();
   private long nextRequestId = 1;
@@ -126,6 +128,7 @@ final class Connection {
             && settings.get(ClientSettings.VIA) == ClientSettings.Via.TCP;
     this.channel = new BrokerChannel(settings, loop, opener, random, this);
     this.requestTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
+    this.round = new OpenRound(requestTimeoutMs);
     this.maxQueued = settings.get(ClientSettings.MAX_QUEUED_REQUESTS);
   }
 
@@ -304,19 +307,21 @@ final class Connection {
       long deadlineNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs);
       pending.add(new Pending(id, null, deadlineNanos, true, reply));
     }
-    wire.writeProduce(id, topic, partition, partitionCount, acks, requestTimeoutMs, batch);
+    round.add(wire, id, acks, topic, partition, partitionCount, batch);
     return id;
   }
 
   void flush() {
     Wire wire = readyWire();
     if (wire != null) {
+      round.write(wire);
       wire.flush();
     }
   }
 
   /** Forgets a request; its reply, if one comes, is ignored. */
   void forget(long requestId) {
+    flush(); // The memory of a batch is used again.
     pending.take(requestId);
   }
 
@@ -401,6 +406,7 @@ final class Connection {
 
   /** The handshake of a new channel is complete. */
   void onUp(Welcome welcome) {
+    round.onUp(welcome);
     roundTrips = new RoundTrips();
     metrics.isConnected = true;
     moves.onConnected();
@@ -413,6 +419,8 @@ final class Connection {
     long requestId = ReplyMessages.requestIdOf(message);
     if (requestId != ReplyMessages.NONE) {
       onAnswer(requestId, message);
+    } else if (message instanceof RoundProduced produced) {
+      produced.getBatches().forEach(batch -> onAnswer(batch.getRequestId(), batch));
     } else if (message instanceof Goaway goaway) {
       onGoaway(goaway);
     } else if (message instanceof MoveHint hint) {

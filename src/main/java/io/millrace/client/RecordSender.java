@@ -9,6 +9,7 @@ import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.LeaderHint;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.Produced;
+import io.millrace.protocol.stream.message.ProducedBatch;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
@@ -419,7 +420,9 @@ final class RecordSender implements Connection.Listener {
     @Override
     public void onAnswer(SpecificRecord answer) {
       leaveWindow();
-      if (answer instanceof Produced produced && !produced.getResults().isEmpty()) {
+      if (answer instanceof ProducedBatch produced) {
+        sender.onWritten(batch, produced.getBaseOffset(), produced.getLogAppendTimeMs());
+      } else if (answer instanceof Produced produced && !produced.getResults().isEmpty()) {
         ProducedRange range = produced.getResults().get(0);
         sender.onWritten(batch, range.getBaseOffset(), range.getLogAppendTimeMs());
       } else {

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The partitions of a fetch session on one owner thread, watched also between its fetches, so that
@@ -96,6 +97,12 @@ public final class SessionWatch<E> {
       entries.add(place.entry);
     }
     return entries;
+  }
+
+  /** Passes on the entries of the changed partitions, which then count as unchanged. */
+  public void takeChanged(Consumer<E> receiver) {
+    changed.forEach(place -> receiver.accept(place.entry));
+    changed.clear();
   }
 
   /** The number of changes so far. */

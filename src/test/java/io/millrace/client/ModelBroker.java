@@ -12,9 +12,13 @@ import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.PartitionDescription;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
+import io.millrace.protocol.stream.message.ProduceRound;
 import io.millrace.protocol.stream.message.Produced;
+import io.millrace.protocol.stream.message.ProducedBatch;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.protocol.stream.message.ProducerInitialized;
+import io.millrace.protocol.stream.message.RoundBatch;
+import io.millrace.protocol.stream.message.RoundProduced;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicDescription;
 import io.millrace.protocol.stream.message.Welcome;
@@ -23,9 +27,11 @@ import io.millrace.record.RecordBatchBuilder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import org.apache.avro.specific.SpecificRecord;
@@ -51,6 +57,11 @@ final class ModelBroker implements Wire.Opener {
   private long nextProducerId = 1000;
   private int connections;
   private int produceRequests;
+  boolean takesRounds = true;
+
+  /** The number of batches in each produceRound. */
+  final List<Integer> rounds = new ArrayList<>();
+
   private boolean down;
   private boolean refusesIds;
   private IntUnaryOperator ackDelayMs;
@@ -202,6 +213,7 @@ final class ModelBroker implements Wire.Opener {
     private final List<SpecificRecord> received = new ArrayList<>();
     private final ModelStreams streams;
     private boolean closed;
+    private final Set<Long> idsInRounds = new HashSet<>();
 
     private ModelWire(Wire.Events events) {
       this.events = events;
@@ -232,8 +244,24 @@ final class ModelBroker implements Wire.Opener {
 
     @Override
     public void send(SpecificRecord message) {
+      if (message instanceof ProduceRound round) {
+        divide(round, this);
+        return;
+      }
       underWay.add(() -> receive(message));
       loop.schedule(1, this::arrive);
+    }
+
+    /** Writes the batches of a round to a wire, one by one. */
+    void divide(ProduceRound round, Wire to) {
+      rounds.add(round.getBatches().size());
+      long id = round.getRequestId();
+      String topic = "";
+      for (RoundBatch batch : round.getBatches()) {
+        topic = batch.getTopic().isEmpty() ? topic : batch.getTopic();
+        idsInRounds.add(id);
+        to.writeProduce(id++, topic, batch.getPartition(), 0, round.getAcks(), 0, batch.getBatch());
+      }
     }
 
     @Override
@@ -264,7 +292,11 @@ final class ModelBroker implements Wire.Opener {
     private void receive(SpecificRecord message) {
       received.add(message);
       if (message instanceof Hello) {
-        toClient(new Welcome(1, "model", 0, "test", MAX_FRAME_BYTES, Features.REQUIRED), 0);
+        List<String> features = new ArrayList<>(Features.REQUIRED);
+        if (takesRounds) {
+          features.add(Features.PRODUCE_ROUNDS);
+        }
+        toClient(new Welcome(1, "model", 0, "test", MAX_FRAME_BYTES, features), 0);
       } else if (message instanceof Ping ping) {
         toClient(new Pong(ping.getNonce()), 0);
       } else if (message instanceof InitProducer init && refusesIds) {
@@ -336,7 +368,9 @@ final class ModelBroker implements Wire.Opener {
         if (happens(faults.repeat())) {
           log(topic, partition).append(batch);
         }
-        if (acks != 0) {
+        if (idsInRounds.remove(id)) {
+          toClient(new RoundProduced(List.of(new ProducedBatch(id, baseOffset, -1L))), delayMs);
+        } else if (acks != 0) {
           List<ProducedRange> ranges =
               List.of(new ProducedRange(partition, baseOffset, 0, -1L, List.of()));
           toClient(new Produced(id, ranges), delayMs);

@@ -12,6 +12,7 @@ import io.millrace.protocol.stream.message.MoveHint;
 import io.millrace.protocol.stream.message.NodeList;
 import io.millrace.protocol.stream.message.NodeStatus;
 import io.millrace.protocol.stream.message.NodesReached;
+import io.millrace.protocol.stream.message.ProduceRound;
 import io.millrace.protocol.stream.message.Welcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -138,6 +139,10 @@ final class ModelCluster implements Wire.Opener {
 
     @Override
     public void send(SpecificRecord message) {
+      if (message instanceof ProduceRound round) {
+        inner.divide(round, this);
+        return;
+      }
       received.add(message);
       if (message instanceof Hello hello) {
         features = hello.getFeatures();
@@ -190,11 +195,11 @@ final class ModelCluster implements Wire.Opener {
       if (isStalled) {
         return;
       }
-      if (!(message instanceof Welcome)) {
+      if (!(message instanceof Welcome welcome)) {
         events.onMessage(message);
         return;
       }
-      events.onMessage(new Welcome(1, clusterId(), node, "test", 1 << 20, Features.REQUIRED));
+      events.onMessage(new Welcome(1, clusterId(), node, "test", 1 << 20, welcome.getFeatures()));
       if (features.contains(Features.NODES)) {
         events.onMessage(list(0));
       }

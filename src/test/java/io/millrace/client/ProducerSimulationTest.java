@@ -103,6 +103,7 @@ class ProducerSimulationTest {
       this.random = new Random(seed);
       this.faults = faults;
       this.broker = new ModelBroker(loop, random);
+      broker.takesRounds = seed % 4 != 0;
       this.cluster = new ModelCluster(loop, broker);
       this.partitions = 1 + random.nextInt(3);
       broker.createTopic(TOPIC, partitions);

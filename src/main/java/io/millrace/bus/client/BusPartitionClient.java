@@ -20,6 +20,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -56,6 +58,7 @@ public final class BusPartitionClient implements PartitionClient {
   private final Map<Integer, SessionShards> sessions = new HashMap<>();
   private final Set<FetchCall> fetches = new LinkedHashSet<>();
   private final Set<ProduceCall> produces = new LinkedHashSet<>();
+  private final List<StandingReads> standing = new ArrayList<>();
 
   /**
    * A client for the shards of this node.
@@ -137,7 +140,14 @@ public final class BusPartitionClient implements PartitionClient {
   private void onImage() {
     List.copyOf(fetches).forEach(FetchCall::onImage);
     List.copyOf(produces).forEach(ProduceCall::onImage);
+    standing.forEach(StandingReads::onImage);
     sieves.onImage();
+  }
+
+  @Override
+  public Optional<StandingReads> standingReads(Executor afterReaders) {
+    standing.add(new StandingReads(loop, ports, imageVersion, afterReaders));
+    return Optional.of(standing.getLast());
   }
 
   @Override
@@ -149,6 +159,22 @@ public final class BusPartitionClient implements PartitionClient {
   public void produce(ProduceRequest request, Consumer<ProduceReply> whenDone) {
     ProduceCall call = new ProduceCall(request, ports, whenDone);
     call.start(loop, produces);
+  }
+
+  /** Another node answers a request as a whole, so each of its batches has one of its own. */
+  @Override
+  public void produceEach(ProduceRequest request, Results results) {
+    for (ShardSplit<ProduceRequest.Entry> split :
+        ShardSplit.of(request.entries(), ProduceRequest.Entry::partition, ports)) {
+      ShardPort port = ports.port(split.port());
+      if (!port.remote() && split.entries().size() > 1) {
+        new RoundCall(loop, port, request, split, results).start();
+        continue;
+      }
+      for (int i = 0; i < split.entries().size(); i++) {
+        produceAlone(request, split.position(i), results);
+      }
+    }
   }
 
   @Override

@@ -7,10 +7,12 @@ import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
+import io.millrace.model.BatchResult;
 import io.millrace.model.PartitionId;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +30,23 @@ public interface PartitionClient {
    */
   void produce(ProduceRequest request, Consumer<ProduceReply> whenDone);
 
+  /** The same with each batch's result as soon as it is known, whatever the others wait for. */
+  default void produceEach(ProduceRequest request, Results results) {
+    for (int i = 0; i < request.entries().size(); i++) {
+      produceAlone(request, i, results);
+    }
+  }
+
+  /** Appends one batch of a request with a request of its own. */
+  default void produceAlone(ProduceRequest request, int index, Results results) {
+    produce(
+        request.withEntries(List.of(request.entries().get(index))),
+        reply -> {
+          results.onResult(index, reply.results().getFirst());
+          results.onPause();
+        });
+  }
+
   /**
    * Whether so much waits for a partition's shard that a connection must get the reply to its write
    * before it sends another.
@@ -38,6 +57,15 @@ public interface PartitionClient {
 
   /** Reads records, and waits for more if there are fewer than {@code minBytes}. */
   Waiting fetch(FetchRequest request, Consumer<FetchReply> whenDone);
+
+  /**
+   * Opens standing reads at this node's shards; empty if it has none.
+   *
+   * @param afterReaders runs a task on the loop once the readers have handled their results
+   */
+  default Optional<StandingReads> standingReads(Executor afterReaders) {
+    return Optional.empty();
+  }
 
   /** The client for the sieves of other nodes; empty if it reaches no other node. */
   default Optional<SieveClient> sieves() {
@@ -69,6 +97,15 @@ public interface PartitionClient {
   /** Describes this node's replicas, whoever leads them; completes as {@link #describeLogs}. */
   default Future<LogsReply> describeReplicas(List<PartitionId> partitions, long deadlineNanos) {
     return describeLogs(partitions, deadlineNanos);
+  }
+
+  /** The receiver of a produce request's results, one by one. */
+  interface Results {
+    /** Called once for each batch, with its position in the request. */
+    void onResult(int index, BatchResult result);
+
+    /** Called once after the results that have come together. */
+    default void onPause() {}
   }
 
   /** A fetch in flight. */

@@ -86,7 +86,19 @@ final class ProduceCall {
     }
   }
 
-  private static long sizeBytes(ShardSplit<ProduceRequest.Entry> split) {
+  /**
+   * The result after a timeout: if the buffer could be cancelled, nothing was written; if a shard
+   * has taken it, the outcome is unknown.
+   */
+  static BatchResult giveUp(ProduceRequest.Entry entry) {
+    return entry.batch().cancel()
+        ? BatchResult.failed(
+            ErrorCode.REQUEST_TIMED_OUT,
+            "the log shard did not take the batch before the deadline; nothing was written")
+        : BatchResult.failed(ErrorCode.UNKNOWN_OUTCOME, ErrorCode.UNKNOWN_OUTCOME.sentence());
+  }
+
+  static long sizeBytes(ShardSplit<ProduceRequest.Entry> split) {
     long sum = 0;
     for (ProduceRequest.Entry entry : split.entries()) {
       sum += entry.batch().sizeBytes();
@@ -131,7 +143,7 @@ final class ProduceCall {
     @Override
     void timedOut() {
       abandon();
-      gather(split, split.entries().stream().map(Part::giveUp).toList());
+      gather(split, split.entries().stream().map(ProduceCall::giveUp).toList());
     }
 
     @Override
@@ -159,18 +171,6 @@ final class ProduceCall {
           ? BatchResult.failed(
               ErrorCode.NOT_LEADER_OR_FOLLOWER,
               "the batch did not reach the partition's leader; retry")
-          : BatchResult.failed(ErrorCode.UNKNOWN_OUTCOME, ErrorCode.UNKNOWN_OUTCOME.sentence());
-    }
-
-    /**
-     * The result after a timeout: if the buffer could be cancelled, nothing was written; if a shard
-     * has taken it, the outcome is unknown.
-     */
-    private static BatchResult giveUp(ProduceRequest.Entry entry) {
-      return entry.batch().cancel()
-          ? BatchResult.failed(
-              ErrorCode.REQUEST_TIMED_OUT,
-              "the log shard did not take the batch before the deadline; nothing was written")
           : BatchResult.failed(ErrorCode.UNKNOWN_OUTCOME, ErrorCode.UNKNOWN_OUTCOME.sentence());
     }
   }

@@ -168,7 +168,9 @@ abstract class ShardCall implements LoopBus.Pending {
     if (admitted && port.remote()) {
       loop.bus().meters().onShardAnswer(loop.nowNanos() - sentNanos);
     }
-    releaseAdmission();
+    if (answered || endsAdmission(reply)) {
+      releaseAdmission();
+    }
     if (answered) {
       late(reply);
     } else {
@@ -183,6 +185,11 @@ abstract class ShardCall implements LoopBus.Pending {
   void late(BusReply reply) {
     end();
     reply.discard();
+  }
+
+  /** Whether the shard holds nothing of the request after this reply. */
+  boolean endsAdmission(BusReply reply) {
+    return true;
   }
 
   /** Called for a reply; must call {@link #end} if it is the last. */

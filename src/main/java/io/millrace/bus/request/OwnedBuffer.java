@@ -22,14 +22,19 @@ public final class OwnedBuffer {
   }
 
   private final ByteBuf buffer;
-  private final int sizeBytes;
+  private final ByteBuffer bytes;
   private volatile long expansionBytes;
   private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
 
   /** Takes ownership of one reference to the buffer. */
   public OwnedBuffer(ByteBuf buffer) {
+    this(buffer, buffer.nioBuffer());
+  }
+
+  /** Takes ownership of one reference to a buffer, which keeps these bytes valid. */
+  public OwnedBuffer(ByteBuf buffer, ByteBuffer bytes) {
     this.buffer = buffer;
-    this.sizeBytes = buffer.readableBytes();
+    this.bytes = bytes;
   }
 
   /**
@@ -45,11 +50,11 @@ public final class OwnedBuffer {
 
   /** Another reference to the same bytes; only for a sender that has not passed this one on. */
   public OwnedBuffer duplicate() {
-    return new OwnedBuffer(buffer.retainedDuplicate());
+    return new OwnedBuffer(buffer.retain(), bytes);
   }
 
   public int sizeBytes() {
-    return sizeBytes;
+    return bytes.remaining();
   }
 
   /**
@@ -69,7 +74,7 @@ public final class OwnedBuffer {
       throw new IllegalStateException(
           "only a taken buffer can be read, this one is " + state.get());
     }
-    return buffer.nioBuffer();
+    return bytes.slice();
   }
 
   /** Releases the memory after a successful {@link #take()}; called once. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * A request to append batches to partitions in any shards.
  *
- * @param entries at most one batch per partition; the bus takes ownership of their buffers, and
+ * @param entries those of a partition in their order; the bus takes ownership of their buffers, and
  *     releases each exactly once
  * @param acks the acknowledgement to wait for
  * @param imageVersion the version of the image in which the sender looked up the partitions; a
@@ -23,6 +23,14 @@ import java.util.Optional;
  */
 public record ProduceRequest(
     List<Entry> entries, Acks acks, long imageVersion, long deadlineNanos) {
+  /** The heap that a batch of a round takes while it waits, by which tiny ones are limited. */
+  public static final int WAITING_BATCH_BYTES = 512;
+
+  /** The same request for other batches. */
+  public ProduceRequest withEntries(List<Entry> others) {
+    return new ProduceRequest(others, acks, imageVersion, deadlineNanos);
+  }
+
   /**
    * A batch for one partition.
    *
@@ -101,6 +109,18 @@ public record ProduceRequest(
     /** A client's batch of a transaction, as it is read from other nodes. */
     public Entry(PartitionId partition, OwnedBuffer batch, ProducerTransaction transaction) {
       this(partition, batch, Optional.empty(), AppendOrigin.CLIENT, Optional.of(transaction));
+    }
+
+    /** A client's batch with the partition count by which its keys were placed. */
+    public static Entry placed(PartitionId partition, OwnedBuffer batch, int count) {
+      return new Entry(
+          partition,
+          batch,
+          Optional.empty(),
+          AppendOrigin.CLIENT,
+          Optional.empty(),
+          Optional.empty(),
+          count);
     }
 
     /** The same batch with its partition count. */

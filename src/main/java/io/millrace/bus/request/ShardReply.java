@@ -19,6 +19,12 @@ public sealed interface ShardReply extends BusReply {
   /** One result per entry of the request, in its order. */
   record Appended(long correlationId, List<BatchResult> results) implements ShardReply {}
 
+  /** The results of some entries, in the order in which they became known. */
+  record PartlyAppended(long correlationId, List<EntryResult> results) implements ShardReply {}
+
+  /** The result of the entry at this position of a request. */
+  record EntryResult(int index, BatchResult result) {}
+
   /**
    * One result per entry of the request, in its order; the receiver releases the slices.
    *
@@ -71,6 +77,17 @@ public sealed interface ShardReply extends BusReply {
       done.discard();
     }
   }
+
+  /** A round of a loop's standing reads; the receiver releases the slices. */
+  record Pushed(long correlationId, List<News> news) implements ShardReply {
+    @Override
+    public void discard() {
+      news.forEach(each -> each.result().releaseRecords());
+    }
+  }
+
+  /** The next records of a standing read, or the error that has ended it. */
+  record News(long readId, ReadResult result) {}
 
   /**
    * The records of a range of offsets that have passed a sieve, or an ordinary result. The range

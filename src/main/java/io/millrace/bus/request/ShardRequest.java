@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * A request to a log shard. Each is answered by one {@link ShardReply} with its correlation id,
- * except {@link Forget}, {@link EndSession} and {@link ChangeSieve}; a {@link Read} that waits gets
- * a second reply.
+ * except {@link Forget}, {@link Follow}, {@link EndSession} and {@link ChangeSieve}; a {@link Read}
+ * that waits gets a second reply.
  */
 public sealed interface ShardRequest extends BusMessage {
   /** Unique among the requests of its reply address. */
@@ -29,15 +29,32 @@ public sealed interface ShardRequest extends BusMessage {
   /** Monotonic; a request that is read later is refused, not executed. */
   long deadlineNanos();
 
-  /** Appends one batch to each given partition; answered by {@link ShardReply.Appended}. */
+  /**
+   * Appends batches to partitions; answered by {@link ShardReply.Appended}.
+   *
+   * @param isAnsweredInParts whether each event that has results answers with {@link
+   *     ShardReply.PartlyAppended} instead; only within a node
+   */
   record Append(
       long correlationId,
       Address<ReplyBatch> replyTo,
       Acks acks,
       List<ProduceRequest.Entry> entries,
       long imageVersion,
-      long deadlineNanos)
+      long deadlineNanos,
+      boolean isAnsweredInParts)
       implements ShardRequest {
+    /** A request that is answered as a whole. */
+    public Append(
+        long correlationId,
+        Address<ReplyBatch> replyTo,
+        Acks acks,
+        List<ProduceRequest.Entry> entries,
+        long imageVersion,
+        long deadlineNanos) {
+      this(correlationId, replyTo, acks, entries, imageVersion, deadlineNanos, false);
+    }
+
     /** Whether a client has a condition for one of the batches. */
     public boolean hasClientConditions() {
       return entries.stream().anyMatch(entry -> entry.clientCondition().isPresent());
@@ -150,6 +167,29 @@ public sealed interface ShardRequest extends BusMessage {
       return read.deadlineNanos();
     }
   }
+
+  /**
+   * Changes the standing reads of a loop. It never leaves its node. The shard sends {@link
+   * ShardReply.Pushed} whenever it has news, and the loop has taken the round before.
+   *
+   * @param begun each replaces the read of its partition, if there is one
+   */
+  record Follow(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      List<StandingRead> begun,
+      List<StandingRead> ended,
+      boolean hasTakenRound,
+      long imageVersion,
+      long deadlineNanos)
+      implements ShardRequest {}
+
+  /**
+   * A read that continues behind the records that it has found.
+   *
+   * @param id unique among those of its loop
+   */
+  record StandingRead(long id, FetchRequest.Entry entry) {}
 
   /** Ends the watch of a session, whose id is the correlation id; not answered, and local. */
   record EndSession(

@@ -82,6 +82,12 @@ public final class Request {
 
   /** Answers that a topic does not take the records. */
   public void refuseRecords(String topic, StreamException error) {
+    noteRefusal(topic, error);
+    fail(error);
+  }
+
+  /** Notes for the cluster's diagnosis that a topic has not taken records. */
+  public void noteRefusal(String topic, StreamException error) {
     if (silentTopic(message) == null) {
       GroupRequest.ClientOrigin origin = session.origin();
       session
@@ -92,10 +98,15 @@ public final class Request {
           .onRecords(
               origin.clientId(), origin.clientHost(), topic, error.code(), error.publicReason());
     }
-    fail(error);
   }
 
-  /** Ends the request without an answer, as the client asked. */
+  /** Answers one batch of a round with an error. The request goes on. */
+  public void failBatch(long requestId, StreamException error) {
+    session.loop().meters(message).onError(error.code().name());
+    session.sendError(requestId, null, error.code(), String.valueOf(error.getMessage()));
+  }
+
+  /** Ends the request without a further answer. */
   public void endSilently() {
     end();
   }

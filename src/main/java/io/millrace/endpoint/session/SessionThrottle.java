@@ -13,6 +13,7 @@ import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProducePlaced;
 import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceRound;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.protocol.stream.message.SetPresence;
@@ -90,6 +91,7 @@ public final class SessionThrottle {
   private static boolean hasRecords(SpecificRecord message) {
     return message instanceof Produce
         || message instanceof ProducePlaced
+        || message instanceof ProduceRound
         || message instanceof ProduceRecords
         || message instanceof ProduceIf
         || message instanceof ProduceOnce

@@ -27,6 +27,11 @@ public final class SharedBody {
     return plain.retainedDuplicate();
   }
 
+  /** Appends the bytes to a buffer, and returns that. */
+  public ByteBuf copyTo(ByteBuf target) {
+    return target.writeBytes(plain, plain.readerIndex(), plain.readableBytes());
+  }
+
   /** A view of the compressed bytes, which the caller releases. Only the first call compresses. */
   public ByteBuf compressed(UnaryOperator<ByteBuf> compressor) {
     if (compressed == null) {

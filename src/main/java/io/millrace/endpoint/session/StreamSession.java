@@ -183,7 +183,7 @@ public final class StreamSession implements FrameHandler {
     if (silentTopic != null) {
       loop.services().journal().refusals().onDropped(clientId, peer, silentTopic, e.publicReason());
     }
-    sendError(RequestIds.requestId(message), RequestIds.streamId(message), e.code(), text);
+    RequestIds.forEach(message, id -> sendError(id, RequestIds.streamId(message), e.code(), text));
   }
 
   public void sendError(

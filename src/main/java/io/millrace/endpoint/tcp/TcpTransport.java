@@ -3,6 +3,7 @@ package io.millrace.endpoint.tcp;
 import io.millrace.endpoint.FrameSocket;
 import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionTransport;
+import io.millrace.endpoint.session.SharedBody;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 
@@ -12,6 +13,9 @@ import io.netty.buffer.ByteBuf;
  * <p>Threading: its socket's event loop.
  */
 final class TcpTransport implements SessionTransport {
+  /** Up to this size, a copy of a shared body costs less than a write of its own. */
+  private static final int COPIED_BODY_BYTES = 1_024;
+
   private final FrameSocket socket;
   private final byte[] pingMessage;
 
@@ -26,6 +30,24 @@ final class TcpTransport implements SessionTransport {
   @Override
   public ByteBuf newFrame(int sizeHintBytes) {
     return socket.newFrame(sizeHintBytes);
+  }
+
+  @Override
+  public ByteBuf newHead(int sizeHintBytes, SharedBody body) {
+    return newFrame(sizeHintBytes + (isCopied(body) ? body.sizeBytes() : 0));
+  }
+
+  private static boolean isCopied(SharedBody body) {
+    return body.sizeBytes() <= COPIED_BODY_BYTES;
+  }
+
+  @Override
+  public void write(ByteBuf head, SharedBody body) {
+    if (isCopied(body)) {
+      socket.write(body.copyTo(head));
+    } else {
+      write(head, body.plain());
+    }
   }
 
   @Override

@@ -46,6 +46,9 @@ final class AvroInput extends BoundedDecoder {
   @Override
   public String readString() throws IOException {
     ByteBuffer bytes = take(readLong());
+    if (!bytes.hasRemaining()) {
+      return "";
+    }
     try {
       return utf8.decode(bytes).toString();
     } catch (CharacterCodingException e) {

@@ -1,7 +1,7 @@
 package io.millrace.protocol.stream;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
+import java.nio.charset.StandardCharsets;
 
 /** Writes fields in Avro's binary encoding, for messages that are written without an object. */
 final class AvroPrimitives {
@@ -19,7 +19,8 @@ final class AvroPrimitives {
 
   /** Writes a string: its length in bytes, then UTF-8. */
   static void writeString(ByteBuf output, String text) {
-    writeLong(output, ByteBufUtil.utf8Bytes(text));
-    ByteBufUtil.writeUtf8(output, text);
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    writeLong(output, bytes.length);
+    output.writeBytes(bytes);
   }
 }

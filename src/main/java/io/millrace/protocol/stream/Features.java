@@ -161,6 +161,9 @@ public final class Features {
   /** The server knows produceBatches. */
   public static final String PRODUCE_BATCHES = "produceBatches";
 
+  /** The server knows produceRound. */
+  public static final String PRODUCE_ROUNDS = "produceRounds";
+
   /** The server knows produceWithId. */
   public static final String MESSAGE_IDS = "messageIds";
 

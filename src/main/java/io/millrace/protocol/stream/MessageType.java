@@ -149,6 +149,7 @@ import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProducePlaced;
 import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceRound;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.protocol.stream.message.Produced;
@@ -183,6 +184,7 @@ import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Restored;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Revoked;
+import io.millrace.protocol.stream.message.RoundProduced;
 import io.millrace.protocol.stream.message.RowsListed;
 import io.millrace.protocol.stream.message.SchemaVersionUsed;
 import io.millrace.protocol.stream.message.Seek;
@@ -247,6 +249,8 @@ public enum MessageType {
   DESCRIBE_METADATA_VERSION(DescribeMetadataVersion.class, 0x586e5aeec4b253fcL),
   METADATA_VERSION_DESCRIBED(MetadataVersionDescribed.class, 0x907d26ae8ff65964L),
   PRODUCE_PLACED(ProducePlaced.class, 0x0e9a2169e4a78deeL),
+  PRODUCE_ROUND(ProduceRound.class, 0xe9fa3ced07fafc36L),
+  ROUND_PRODUCED(RoundProduced.class, 0x382c66e12d5b221cL),
   PRODUCE_RECORDS(ProduceRecords.class, 0xbad9b48c1853ca8cL),
   PRODUCED(Produced.class, 0x13653febcfb8adf5L),
   PRODUCE_IF(ProduceIf.class, 0xab9d2003448e7910L),

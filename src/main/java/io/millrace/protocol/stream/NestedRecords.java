@@ -36,12 +36,14 @@ import io.millrace.protocol.stream.message.PlannedNode;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.ProblemDescription;
 import io.millrace.protocol.stream.message.ProblemEvidence;
+import io.millrace.protocol.stream.message.ProducedBatch;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.protocol.stream.message.QueuePartitionEntry;
 import io.millrace.protocol.stream.message.QueueRunEntry;
 import io.millrace.protocol.stream.message.QuotaEntry;
 import io.millrace.protocol.stream.message.RefusedRange;
 import io.millrace.protocol.stream.message.RestoredRange;
+import io.millrace.protocol.stream.message.RoundBatch;
 import io.millrace.protocol.stream.message.SequencedBatch;
 import io.millrace.protocol.stream.message.SetAsideFolder;
 import io.millrace.protocol.stream.message.SettingDescription;
@@ -101,7 +103,9 @@ final class NestedRecords {
               Position::new,
               ProblemDescription::new,
               ProblemEvidence::new,
+              ProducedBatch::new,
               ProducedRange::new,
+              RoundBatch::new,
               AncestorBoundary::new,
               QuotaEntry::new,
               LinkEntry::new,

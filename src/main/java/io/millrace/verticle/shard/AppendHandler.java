@@ -30,9 +30,11 @@ import io.millrace.record.MessageStamp;
 import io.millrace.verticle.Outbox;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -69,6 +71,7 @@ final class AppendHandler {
   private final NodeKeyIndexes keyIndexes;
   private final LongConsumer onWrite;
   private final long maxErasureBytes;
+  private final List<PendingResults> withUnsentResults = new ArrayList<>();
   private boolean isStopping;
 
   /**
@@ -101,6 +104,12 @@ final class AppendHandler {
     for (int i = 0; i < entries.size(); i++) {
       turns.add(entries.get(i).partition(), new Write(gather, i, isBulk));
     }
+  }
+
+  /** Answers the requests that are answered in parts with the results of the last event. */
+  void afterEvent() {
+    withUnsentResults.forEach(PendingResults::sendPart);
+    withUnsentResults.clear();
   }
 
   /** Ends all waiting for the schema registry. */
@@ -500,12 +509,13 @@ final class AppendHandler {
     }
   }
 
-  /** The results of one request; sends the reply when the last one is set. */
+  /** The results of one request; sends the reply when the last one is set, or in parts. */
   private final class PendingResults {
     private final ShardRequest.Append request;
     private final @Nullable BatchResult[] results;
     private final long arrivalNanos = time.monotonicNanos();
     private final long registryRead = registry.next();
+    private @Nullable List<ShardReply.EntryResult> unsent;
     private int missing;
 
     PendingResults(ShardRequest.Append request) {
@@ -528,12 +538,26 @@ final class AppendHandler {
       set(index, BatchResult.failed(error, reason));
     }
 
+    void sendPart() {
+      outbox.reply(
+          request.replyTo(),
+          new ShardReply.PartlyAppended(request.correlationId(), Objects.requireNonNull(unsent)));
+      unsent = null;
+    }
+
     private void set(int index, BatchResult result) {
       if (results[index] != null) {
         return; // Only after a broken invariant: keep the first result.
       }
       results[index] = result;
-      if (--missing == 0) {
+      if (request.isAnsweredInParts()) {
+        if (unsent == null) {
+          unsent = new ArrayList<>(missing);
+          withUnsentResults.add(this);
+        }
+        missing--;
+        unsent.add(new ShardReply.EntryResult(index, result));
+      } else if (--missing == 0) {
         @SuppressWarnings("NullAway") // none is missing
         List<BatchResult> all = Collections.unmodifiableList(Arrays.asList(results));
         outbox.reply(request.replyTo(), new ShardReply.Appended(request.correlationId(), all));

@@ -47,6 +47,7 @@ final class Shard {
   private final AppendHandler appends;
   private final AppendTurns turns;
   private final ReadHandler reads;
+  private final StandingReadHandler standingReads;
   private final WatchedSessions sessions;
   private final ShareHandler shares;
   private final OffsetsHandler offsets;
@@ -101,6 +102,7 @@ final class Shard {
         new AppendHandler(environment, partitions, flushes, outbox, turns, handBack, onWrite);
     this.reads =
         new ReadHandler(partitions, tasks, outbox, afterwards::add, time, environment.settings());
+    this.standingReads = new StandingReadHandler(partitions, tasks, outbox, afterwards::add, time);
     this.sessions =
         new WatchedSessions(
             id -> partitions.get(id).map(HostedPartition::partition),
@@ -191,6 +193,7 @@ final class Shard {
       Events.guard(fetcher::run);
     }
     Events.guard(flushes::afterEvent);
+    appends.afterEvent();
     outbox.flush();
   }
 
@@ -252,6 +255,8 @@ final class Shard {
       reads.handle(read, null);
     } else if (request instanceof ShardRequest.SessionRead read) {
       reads.handle(read.read(), sessions.update(read));
+    } else if (request instanceof ShardRequest.Follow follow) {
+      standingReads.handle(follow);
     } else if (request instanceof ShardRequest.EndSession end) {
       sessions.end(end);
     } else if (request instanceof ShardRequest.Forget forget) {
@@ -316,6 +321,7 @@ final class Shard {
     }
     reads.expire(time.monotonicNanos());
     sessions.expire(time.monotonicNanos());
+    standingReads.onUpkeepTick();
     unpark();
     partitions.onUpkeepTick();
     parts.forEach(ShardListener::onUpkeepTick);

@@ -115,6 +115,7 @@ class AccessControlTest {
           "'type':'describeSplits','topic':'?'",
           "'type':'splitTopic','topic':'?','fromPartitions':1",
           "'type':'producePlaced','topic':'?','partition':0,'partitionCount':1,'batch':''",
+          "'type':'produceRound','batches':[{'topic':'?','partition':0,'batch':''}]",
           "'type':'produceTransaction','topics':[{'topic':'?','records':[{'value':'v'}]}]",
           "'type':'rebalanceCluster'",
           "'type':'describeMoves'",

@@ -1,5 +1,7 @@
 package io.millrace.endpoint.session.feed;
 
+import io.millrace.bus.client.StandingReads;
+import io.millrace.endpoint.session.LoopScheduler.Priority;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.filter.Query;
 import io.millrace.model.Isolation;
@@ -7,6 +9,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.keys.KeyRanges;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +33,19 @@ public final class FeedClient {
   /** The size of the blocks that this loop has been sent and has not taken; for any thread. */
   final AtomicLong unreadBytes = new AtomicLong();
 
+  private final Optional<StandingReads> standingReads;
   private long interests;
 
   public FeedClient(SessionLoop loop, NodeFeeds node) {
     this.loop = loop;
     this.node = node;
+    this.standingReads =
+        loop.partitions().standingReads(task -> loop.schedule(Priority.LIVE, task));
+  }
+
+  /** The way of a feed to this node's replica; null if the node has no shards. */
+  StandingReads.@Nullable Read openRead() {
+    return standingReads.map(StandingReads::open).orElse(null);
   }
 
   /**

@@ -43,7 +43,7 @@ final class FeedSource {
     this.topic = topic;
     this.loop = topic.home.loop;
     this.partition = partition;
-    this.fetch = new LogFetch(loop, partition, topic.key.isolation());
+    this.fetch = new LogFetch(loop, partition, topic.key.isolation(), topic.home.openRead());
   }
 
   /** Waits for the records from an offset on; calls back once, possibly before it returns. */

@@ -1,7 +1,7 @@
 package io.millrace.endpoint.session.feed;
 
 import io.millrace.bus.client.PartitionClient;
-import io.millrace.bus.request.FetchReply;
+import io.millrace.bus.client.StandingReads;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
@@ -23,10 +23,23 @@ public final class LogFetch {
   private final SessionLoop loop;
   private final PartitionId partition;
   private final Isolation isolation;
+  private final StandingReads.@Nullable Read standing;
   private PartitionClient.@Nullable Waiting fetch;
   private boolean isWaiting;
 
   public LogFetch(SessionLoop loop, PartitionId partition, Isolation isolation) {
+    this(loop, partition, isolation, null);
+  }
+
+  /**
+   * @param standing takes the place of each fetch from this node's replica, all of which wait
+   */
+  LogFetch(
+      SessionLoop loop,
+      PartitionId partition,
+      Isolation isolation,
+      StandingReads.@Nullable Read standing) {
+    this.standing = standing;
     this.loop = loop;
     this.partition = partition;
     this.isolation = isolation;
@@ -61,37 +74,41 @@ public final class LogFetch {
       Consumer<ReadResult> onResult) {
     FetchRequest.Entry entry =
         new FetchRequest.Entry(partition, offset, leaderEpoch, maxBytes, fromFollower, isolation);
+    Consumer<ReadResult> onRead =
+        read -> {
+          ReadResult result = usable(read);
+          if (fromFollower && ReplicaReads.isRejected(loop, entry, result)) {
+            result.releaseRecords();
+            begin(offset, leaderEpoch, minBytes, maxBytes, false, onResult);
+          } else {
+            onResult.accept(result);
+          }
+        };
+    if (standing != null && standing.next(entry, onRead)) {
+      return;
+    }
     FetchRequest request =
         new FetchRequest(
             List.of(entry), minBytes, maxBytes, loop.image().version(), loop.inMs(WAIT_MS));
     isWaiting = true;
     PartitionClient.Waiting waiting =
-        loop.partitions()
-            .fetch(
-                request,
-                reply -> {
-                  ReadResult result = usable(reply);
-                  if (fromFollower && ReplicaReads.isRejected(loop, entry, result)) {
-                    result.releaseRecords();
-                    begin(offset, leaderEpoch, minBytes, maxBytes, false, onResult);
-                  } else {
-                    onResult.accept(result);
-                  }
-                });
+        loop.partitions().fetch(request, reply -> onRead.accept(reply.results().getFirst()));
     // An immediate reply may have begun the next fetch already.
     if (isWaiting && fetch == null) {
       fetch = waiting;
     }
   }
 
-  private ReadResult usable(FetchReply reply) {
+  private ReadResult usable(ReadResult result) {
     isWaiting = false;
     fetch = null;
-    ReadResult result = reply.results().get(0);
     return result.error() == ErrorCode.NONE ? result : result.releaseRecords();
   }
 
   public void cancel() {
+    if (standing != null) {
+      standing.cancel();
+    }
     PartitionClient.Waiting waiting = fetch;
     fetch = null;
     if (waiting != null) {

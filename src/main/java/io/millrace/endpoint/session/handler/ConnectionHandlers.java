@@ -83,6 +83,7 @@ final class ConnectionHandlers {
           Features.AUTH,
           Features.PRODUCE_ONCE,
           Features.PRODUCE_BATCHES,
+          Features.PRODUCE_ROUNDS,
           Features.QUEUES,
           Features.QUEUE_ATTEMPTS,
           Features.STORED_DISCONNECTS);

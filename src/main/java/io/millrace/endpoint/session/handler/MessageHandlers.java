@@ -129,6 +129,7 @@ import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProducePlaced;
 import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceRound;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.protocol.stream.message.PromoteLink;
@@ -236,8 +237,9 @@ public final class MessageHandlers implements MessageDispatcher {
     add(Pause.class, Needs.PRINCIPAL, SubscriptionHandlers::pause);
     add(Ping.class, Needs.NOTHING, ConnectionHandlers::ping);
     add(Pong.class, Needs.NOTHING, ConnectionHandlers::pong);
-    add(Produce.class, Needs.to(WRITE, TOPIC), new ProduceHandler());
-    add(ProducePlaced.class, Needs.to(WRITE, TOPIC), ProduceHandler::handlePlaced);
+    add(Produce.class, Needs.to(WRITE, TOPIC), ProduceHandler::produce);
+    add(ProducePlaced.class, Needs.to(WRITE, TOPIC), ProduceHandler::producePlaced);
+    add(ProduceRound.class, Needs.to(WRITE, TOPIC), ProduceHandler::produceRound);
     add(ProduceRecords.class, Needs.to(WRITE, TOPIC), writes::produceRecords);
     add(
         ProduceTransaction.class,

@@ -11,8 +11,11 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceRound;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
+import io.millrace.protocol.stream.message.RoundBatch;
+import io.millrace.protocol.stream.message.RoundProduced;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
@@ -22,7 +25,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -46,6 +51,85 @@ final class ProduceTest {
             new Produced(1L, List.of(new ProducedRange(0, 0L, 0, -1L, List.of()))),
             new Produced(2L, List.of(new ProducedRange(0, 2L, 0, -1L, List.of()))));
     assertThat(logged()).containsExactly("a", "b", "c", "d");
+  }
+
+  @Test
+  void shouldAnswerEachBatchOfARoundByItself() {
+    // given
+    broker.refusals.add(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    List<RoundBatch> batches =
+        List.of(
+            new RoundBatch("t", 0, 0, batch("refused")),
+            new RoundBatch("", 5, 0, batch("nowhere")),
+            new RoundBatch("", 0, 1, batch("a", "b")),
+            new RoundBatch("missing", 0, 0, batch("nowhere")),
+            new RoundBatch("t", 1, 1, batch("nowhere")),
+            new RoundBatch("", 0, 0, batch("c")));
+
+    // when
+    fixture.send(new ProduceRound(10L, -1, 0, batches));
+    broker.answerProduces();
+
+    // then
+    assertThat(answersById())
+        .containsOnly(
+            Map.entry(10L, "NOT_LEADER_OR_FOLLOWER"),
+            Map.entry(11L, "UNKNOWN_TOPIC_OR_PARTITION"),
+            Map.entry(12L, "offset 0"),
+            Map.entry(13L, "UNKNOWN_TOPIC_OR_PARTITION"),
+            Map.entry(14L, "INVALID_REQUEST"),
+            Map.entry(15L, "offset 2"));
+    assertThat(logged()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void shouldRefuseEveryBatchOfARoundThatFailsAsAWhole() {
+    // given
+    RoundBatch batch = new RoundBatch("t", 0, 0, batch("a"));
+
+    // when
+    fixture.send(new ProduceRound(1L, 0, 0, List.of(batch, batch)));
+    fixture.send(new ProduceRound(3L, -1, 0, List.of()));
+
+    // then
+    assertThat(answersById())
+        .containsOnlyKeys(1L, 2L, 3L)
+        .allSatisfy((id, answer) -> assertThat(answer).isEqualTo("INVALID_REQUEST"));
+    assertThat(broker.produces).isEmpty();
+  }
+
+  @Test
+  void shouldKeepTheOrderOfARoundWithoutSequencesAtAFullShard() {
+    // given
+    broker.isCrowded = true;
+    broker.refusals.add(ErrorCode.THROTTLED);
+    broker.topic("u", 1);
+    List<RoundBatch> batches =
+        List.of(new RoundBatch("t", 0, 0, batch("a")), new RoundBatch("u", 0, 0, batch("b")));
+
+    // when
+    fixture.send(new ProduceRound(1L, 1, 0, batches));
+    broker.answerProduces();
+
+    // then
+    assertThat(fixture.transport.reading).isFalse();
+    fixture.pass(100);
+    broker.answerProduces();
+    assertThat(answersById()).containsOnly(Map.entry(1L, "offset 0"), Map.entry(2L, "offset 0"));
+    assertThat(fixture.transport.reading).isTrue();
+  }
+
+  private Map<Long, String> answersById() {
+    return take().stream()
+        .flatMap(
+            message ->
+                message instanceof RoundProduced produced
+                    ? produced.getBatches().stream()
+                        .map(
+                            each ->
+                                Map.entry(each.getRequestId(), "offset " + each.getBaseOffset()))
+                    : Stream.of(Map.entry((Long) message.get(0), (String) message.get(3))))
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   @Test
