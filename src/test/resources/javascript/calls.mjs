@@ -179,6 +179,31 @@ await should('end a transaction with the refusal that lasted', async ({ client, 
   assert.deepEqual(calls, ['NOT_ENOUGH_REPLICAS']);
 });
 
+await should('commit the transactions that wait together in one request, and fail only the wrong one', async ({ client, sent, welcome, answer }) => {
+  welcome();
+  const calls = states(...['a', 'b', 'wrong', 'c', 'd'].map((value) => client.sendTransaction({ t: [{ value }] })), client.sendTransaction({ t, other: t }));
+  const requests = [];
+  await turn();
+  for (const request of sent) {
+    const values = request.topics.flatMap(({ records }) => records.map(({ value }) => value));
+    requests.push(request.topics.length === 1 ? values.join() : 'two topics');
+    answer(request, values.includes('wrong') ? { type: 'error', name: 'INVALID_RECORD' } : { type: 'transactionProduced' });
+    await turn();
+  }
+  assert.deepEqual(requests, ['a,b,wrong,c,d', 'a,b', 'wrong,c,d', 'wrong', 'c,d', 'two topics']);
+  assert.deepEqual(calls, ['done', 'done', 'INVALID_RECORD', 'done', 'done', 'done']);
+});
+
+await should('repeat no part of a shared transaction that may be committed', async ({ client, sent, welcome, answer }) => {
+  welcome();
+  const calls = states(...['a', 'b', 'c'].map((value) => client.sendTransaction({ t: [{ value }] })));
+  await turn();
+  answer(sent[0], { type: 'error', name: 'UNKNOWN_OUTCOME' });
+  await pass(600_000);
+  assert.deepEqual(calls, Array(3).fill('UNKNOWN_OUTCOME'));
+  assert.equal(new Set(sent.map(({ commitId }) => commitId)).size, 1);
+});
+
 for (const maxBlockMs of [0, Infinity]) {
   await should(`wait for the first connection with maxBlockMs ${maxBlockMs}`, async ({ client, sent, welcome }) => {
     states(client.send('t', t));

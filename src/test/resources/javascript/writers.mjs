@@ -126,7 +126,7 @@ const tokens = ['ann', 'bob'].map((sub) => `h.${Buffer.from(JSON.stringify({ sub
 await should("not send one person's waiting transaction in the name of the next", async ({ client, sent, welcome, reconnect }) => {
   await turn();
   welcome();
-  const calls = states(...['first', 'second'].map((value) => client.sendTransaction({ t: [{ value }] })));
+  const calls = states(...['first', 'second'].map((topic) => client.sendTransaction({ [topic]: [{ value: 'v' }] })));
   await turn();
   sent.length = 0;
   await reconnect();

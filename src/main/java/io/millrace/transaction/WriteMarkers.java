@@ -22,8 +22,8 @@ public record WriteMarkers(
     TransactionVersion version,
     List<PartitionId> partitions)
     implements Effect {
-  /** The same for one of the partitions. */
-  public WriteMarkers only(PartitionId partition) {
-    return new WriteMarkers(transactionalId, number, producer, commit, version, List.of(partition));
+  /** The same for some of the partitions. */
+  public WriteMarkers only(List<PartitionId> some) {
+    return new WriteMarkers(transactionalId, number, producer, commit, version, some);
   }
 }

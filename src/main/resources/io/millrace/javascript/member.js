@@ -2,7 +2,7 @@
 import { ManualCommits } from './commits.js';
 import { toCursor } from './history.js';
 import { keyOf } from './positions.js';
-import { randomId } from './writes.js';
+import { randomId } from './transactions.js';
 
 const COMMIT_MS = 5_000;
 

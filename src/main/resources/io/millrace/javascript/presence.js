@@ -2,7 +2,7 @@
 import { OBJECT, TEXT, check, requireKind, toJson } from './arguments.js';
 import { MillraceError } from './errors.js';
 import { backoffDelayMs } from './requests.js';
-import { randomId } from './writes.js';
+import { randomId } from './transactions.js';
 
 const REWRITE_MS = 500;
 const REWRITE_MAX_MS = 5_000;

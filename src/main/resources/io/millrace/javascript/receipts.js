@@ -1,5 +1,5 @@
 /** The deliveries that a worker's latest streams have received. From these the server learns which locked records never arrived. */
-import { randomId } from './writes.js';
+import { randomId } from './transactions.js';
 
 const MAX_LOST_STREAMS = 4;
 

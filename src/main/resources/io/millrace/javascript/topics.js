@@ -4,7 +4,7 @@ import { Sender } from './sender.js';
 /** A topic is stalled when none of its writes has succeeded for so many heartbeats of a connection, which are at least three seconds. */
 const STALL_BEATS = 4;
 
-/** @typedef {{writes: Promise<void>, deletions: Promise<void> | null}} Earlier */
+/** @typedef {{writes: Promise<void>, sends: Promise<void>, deletions: Promise<void> | null}} Earlier */
 
 /** @type {(calls: unknown[]) => Promise<void>} */
 export const allEnded = (calls) => Promise.allSettled(calls).then(() => {});
@@ -20,12 +20,15 @@ export class TopicWrites {
   lastTurn = null;
 
   /**
-   * The ends of the writes before the recent ones, and of all deletions; null if those have ended.
-   * @type {Earlier}
+   * The ends of the sends before the recent ones, and of all deletions; null if those have ended.
+   * @type {Omit<Earlier, 'writes'>}
    */
-  #ends = { writes: Promise.resolve(), deletions: null };
+  #ends = { sends: Promise.resolve(), deletions: null };
 
-  /** @type {Set<Promise<unknown>>} The unfinished writes for which no later call waits yet. */
+  /** The end of all transactions so far. */
+  #transactionsEnd = Promise.resolve();
+
+  /** @type {Set<Promise<unknown>>} The unfinished sends for which no later call waits yet. */
   #recent = new Set();
   #unfinished = 0;
   #waitedBeats = 0;
@@ -59,11 +62,25 @@ export class TopicWrites {
     this.#ends = { ...this.#ends, deletions };
   }
 
-  /** The ends of all writes so far. */
+  /**
+   * @param {Promise<unknown>} commit
+   * @param {boolean} isDeletion
+   * @param {Promise<void>} end of this transaction and all before it
+   */
+  noteTransaction(commit, isDeletion, end) {
+    this.note(commit, isDeletion);
+    this.#recent.delete(commit);
+    this.#transactionsEnd = end;
+  }
+
+  /**
+   * The ends of all writes so far.
+   * @returns {Earlier}
+   */
   earlier() {
-    if (this.#recent.size) this.#ends = { ...this.#ends, writes: allEnded([this.#ends.writes, ...this.#recent]) };
+    if (this.#recent.size) this.#ends = { ...this.#ends, sends: allEnded([this.#ends.sends, ...this.#recent]) };
     this.#recent.clear();
-    return this.#ends;
+    return { ...this.#ends, writes: allEnded([this.#ends.sends, this.#transactionsEnd]) };
   }
 
   get isStalled() {

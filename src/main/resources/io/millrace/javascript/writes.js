@@ -3,11 +3,12 @@
  * bytes. Later sends to the topic wait for that, to keep their order.
  */
 import { OBJECT, requireKind, sendOptions, transactionEncodings } from './arguments.js';
-import { MillraceError, requireGlobals } from './errors.js';
+import { MillraceError } from './errors.js';
 import { savable } from './json.js';
 import { ForwardedPartitions } from './placement.js';
 import { toTopicRecords } from './records.js';
 import { TopicWrites, allEnded } from './topics.js';
+import { Transactions } from './transactions.js';
 
 /**
  * @typedef {ReturnType<typeof toTopicRecords>} TopicRecords
@@ -15,26 +16,18 @@ import { TopicWrites, allEnded } from './topics.js';
  * @typedef {import('./topics.js').Earlier} Earlier
  */
 
-export function randomId() {
-  requireGlobals('crypto');
-  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
-}
-
-/** An ACL can name the prefix of the id. */
-const newTransactions = () => ({ transactionalId: `millrace-${randomId()}`, previousCommitId: '' });
-
 /** @type {(given: TopicRecords) => boolean} */
 const deletes = (given) => given.records.some(({ value }) => value === null);
 
 export class Writes {
   #requests;
   #forwarded;
-  #transactions = newTransactions();
+  #transactions;
 
   /** @type {Error | null} The reason of the last cancel. */
   #cancellation = null;
 
-  /** @type {Promise<unknown>} */
+  /** @type {Promise<void>} The end of all transactions so far. */
   #lastCommit = Promise.resolve();
 
   /** @type {Map<string, TopicWrites>} */
@@ -43,6 +36,7 @@ export class Writes {
   /** @param {import('./requests.js').Requests} requests */
   constructor(requests) {
     this.#requests = requests;
+    this.#transactions = new Transactions(requests);
     this.#forwarded = new ForwardedPartitions(requests);
   }
 
@@ -166,34 +160,17 @@ export class Writes {
     const fits = Object.values(recordsByTopic).flatMap((records, at) => this.#forwarded.fitting(records, given[at], sinceMs) ?? []);
     const earlier = given.map(({ topic }) => this.#of(topic).earlier());
     const cancellation = this.#cancellation;
-    const committed = Promise.all([this.#lastCommit, ...earlier.map(({ writes }) => writes)]).then(async () => {
+    const requireWanted = () => {
       if (cancellation !== this.#cancellation) throw this.#cancellation;
+    };
+    const ready = Promise.all(earlier.map(({ sends }) => sends)).then(async () => {
+      requireWanted();
       if (fits.length) await Promise.all(fits.map((fit) => fit()));
-      return this.#commit(await Promise.all(encodings.map((each, at) => (each ? this.#encode(given[at], each, sinceMs, earlier[at]) : given[at]))), sinceMs);
+      return Promise.all(encodings.map((each, at) => (each ? this.#encode(given[at], each, sinceMs, earlier[at]) : given[at])));
     });
-    this.#lastCommit = committed.catch(() => {}); // The error is for the caller of this one, not for the next.
-    for (const each of given) this.#of(each.topic).note(committed, deletes(each));
+    const committed = this.#transactions.add(ready, sinceMs, requireWanted);
+    this.#lastCommit = allEnded([this.#lastCommit, committed]);
+    for (const each of given) this.#of(each.topic).noteTransaction(committed, deletes(each), this.#lastCommit);
     return committed;
-  }
-
-  /**
-   * Commits one transaction at a time. Each names the last one that was committed, so that a late copy of a request cannot write anything.
-   * @param {TopicRecords[]} topics
-   * @param {number} sinceMs
-   * @returns {Promise<void>}
-   */
-  async #commit(topics, sinceMs) {
-    const commitId = randomId();
-    try {
-      await this.#requests.add({ type: 'produceTransaction', topics, ...this.#transactions, commitId }, sinceMs);
-      this.#transactions.previousCommitId = commitId;
-    } catch (error) {
-      const name = error instanceof MillraceError && error.name;
-      // The server forgets ids that are not used for days; it has written nothing then.
-      const isForgotten = name === 'PRODUCER_FENCED' && this.#transactions.previousCommitId !== '';
-      if (isForgotten || name === 'UNKNOWN_OUTCOME') this.#transactions = newTransactions();
-      if (!isForgotten) throw error;
-      await this.#commit(topics, sinceMs);
-    }
   }
 }

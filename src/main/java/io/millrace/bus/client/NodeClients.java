@@ -57,6 +57,14 @@ public record NodeClients(
     return result.future();
   }
 
+  /** Appends batches in one round; each promise gets the result of the batch at its position. */
+  public void appendEach(
+      List<ProduceRequest.Entry> batches, List<Promise<BatchResult>> results, long deadlineNanos) {
+    partitions.produceEach(
+        new ProduceRequest(batches, Acks.ALL, image().version(), deadlineNanos),
+        (index, result) -> results.get(index).complete(result));
+  }
+
   /** Reads one partition; an error is in the result, whose records the caller releases. */
   public Future<ReadResult> read(
       PartitionId partition, long offset, int minBytes, int maxBytes, long deadlineNanos) {

@@ -75,6 +75,7 @@ final class ConsoleFiles {
           "topic.js",
           "topics.js",
           "transactions.js",
+          "transactions.js",
           "ui.js",
           "users.js",
           "value.js",

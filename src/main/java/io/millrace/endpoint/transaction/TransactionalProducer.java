@@ -29,6 +29,7 @@ import io.millrace.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -76,6 +77,9 @@ final class TransactionalProducer {
   private final String transactionalId;
   private final long deadlineNanos;
   private ProducerIdAndEpoch session = ProducerIdAndEpoch.NONE;
+  private final List<ProduceRequest.Entry> firstBatches = new ArrayList<>();
+  private final List<Promise<BatchResult>> firstResults = new ArrayList<>();
+  private boolean isGathering;
   private boolean mayBeCommitted;
   private boolean areMarkersWritten;
 
@@ -194,7 +198,10 @@ final class TransactionalProducer {
 
   private Future<?> append(TransactionContent content) {
     List<Future<?>> parts = new ArrayList<>();
+    isGathering = true;
     content.partitions().forEach(partition -> parts.add(append(partition)));
+    isGathering = false;
+    services.clients().appendEach(firstBatches, firstResults, deadlineNanos);
     content.offsets().ifPresent(offsets -> parts.add(retry(() -> commit(offsets))));
     return Future.all(parts);
   }
@@ -221,9 +228,7 @@ final class TransactionalProducer {
             partition.id(),
             new OwnedBuffer(copy.writeBytes(batch.duplicate())),
             new ProducerTransaction(transactionalId, TransactionVersion.V2));
-    return services
-        .clients()
-        .append(entry.placedBy(partition.partitionCount()), deadlineNanos)
+    return send(entry.placedBy(partition.partitionCount()))
         .map(
             result -> {
               if (result.error() != ErrorCode.NONE) {
@@ -232,6 +237,16 @@ final class TransactionalProducer {
               }
               return result;
             });
+  }
+
+  /** The first batches of all partitions go in one round. */
+  private Future<BatchResult> send(ProduceRequest.Entry entry) {
+    if (!isGathering) {
+      return services.clients().append(entry, deadlineNanos);
+    }
+    firstBatches.add(entry);
+    firstResults.add(Promise.promise());
+    return firstResults.getLast().future();
   }
 
   private Future<GroupReply.OffsetsCommitted> commit(GroupRequest.CommitOffsets offsets) {

@@ -7,6 +7,7 @@ import io.millrace.bus.request.ProduceRequest;
 import io.millrace.coordinator.Effect;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
+import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
@@ -25,17 +26,22 @@ import io.millrace.transaction.TransactionRecord;
 import io.millrace.transaction.WriteMarkers;
 import io.millrace.verticle.coordinator.CoordinatorType;
 import io.millrace.verticle.coordinator.EffectOrigin;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
  * Writes the markers that transaction coordinators have decided on: into the logs of partitions, on
  * whichever nodes these are led, and through the group coordinators, which write their own logs.
- * Each outcome is reported on its own, so that no partition waits for another until its marker is
- * sent again.
+ * Each outcome is reported as soon as it is known, so that no partition waits for another until its
+ * marker is sent again.
  *
  * <p>Threading: the verticle's context.
  */
@@ -77,21 +83,27 @@ final class MarkerWriter
       Effect effect,
       EffectOrigin<TransactionCoordinator, TransactionRecord, TransactionReply> origin) {
     WriteMarkers markers = (WriteMarkers) effect;
+    BiConsumer<List<PartitionId>, List<ErrorCode>> report =
+        (some, errors) ->
+            origin.report(
+                (coordinator, id, nowNanos, nowMs) ->
+                    coordinator.onMarkersWritten(markers.only(some), errors, nowNanos, nowMs));
+    List<PartitionId> logs = new ArrayList<>();
     for (PartitionId partition : markers.partitions()) {
-      WriteMarkers marker = markers.only(partition);
-      Consumer<ErrorCode> whenDone =
-          error ->
-              origin.report(
-                  (coordinator, id, nowNanos, nowMs) ->
-                      coordinator.onMarkersWritten(marker, List.of(error), nowNanos, nowMs));
       if (isOf(InternalTopics.OFFSETS, partition)) {
-        writeToGroups(marker, partition.partition(), origin.leaderEpoch(), whenDone);
+        writeToGroups(
+            markers,
+            partition.partition(),
+            origin.leaderEpoch(),
+            error -> report.accept(List.of(partition), List.of(error)));
       } else if (isOf(InternalTopics.TRANSACTIONS, partition)) {
-        whenDone.accept(ErrorCode.NONE); // A client can add it, but it takes no batch or marker.
+        // A client can add it, but it takes no batch or marker.
+        report.accept(List.of(partition), List.of(ErrorCode.NONE));
       } else {
-        append(marker, partition, origin.leaderEpoch(), whenDone);
+        logs.add(partition);
       }
     }
+    append(markers.only(logs), origin.leaderEpoch(), report);
   }
 
   private boolean isOf(TopicName name, PartitionId partition) {
@@ -121,24 +133,40 @@ final class MarkerWriter
   }
 
   private void append(
-      WriteMarkers marker, PartitionId to, int coordinatorEpoch, Consumer<ErrorCode> whenDone) {
+      WriteMarkers markers,
+      int coordinatorEpoch,
+      BiConsumer<List<PartitionId>, List<ErrorCode>> report) {
     TransactionMarker content =
         new TransactionMarker(
-            marker.producer().id(),
-            (short) marker.producer().epoch(),
-            marker.commit(),
+            markers.producer().id(),
+            (short) markers.producer().epoch(),
+            markers.commit(),
             coordinatorEpoch);
-    ProduceRequest.Entry entry =
-        new ProduceRequest.Entry(
-            to,
-            new OwnedBuffer(Unpooled.wrappedBuffer(content.toBatch(time.wallClockMs()))),
-            Optional.empty(),
-            marker.version() == TransactionVersion.V2
-                ? AppendOrigin.MARKER
-                : AppendOrigin.OLD_MARKER);
-    partitions.produce(
+    AppendOrigin origin =
+        markers.version() == TransactionVersion.V2 ? AppendOrigin.MARKER : AppendOrigin.OLD_MARKER;
+    List<ProduceRequest.Entry> entries = new ArrayList<>();
+    for (PartitionId to : markers.partitions()) {
+      ByteBuf batch = Unpooled.wrappedBuffer(content.toBatch(time.wallClockMs()));
+      entries.add(new ProduceRequest.Entry(to, new OwnedBuffer(batch), Optional.empty(), origin));
+    }
+    partitions.produceEach(
         new ProduceRequest(
-            List.of(entry), Acks.ALL, latest.get().version(), time.monotonicNanos() + timeoutNanos),
-        reply -> whenDone.accept(reply.results().get(0).error()));
+            entries, Acks.ALL, latest.get().version(), time.monotonicNanos() + timeoutNanos),
+        new PartitionClient.Results() {
+          private final Map<PartitionId, ErrorCode> known = new LinkedHashMap<>();
+
+          @Override
+          public void onResult(int index, BatchResult result) {
+            known.put(markers.partitions().get(index), result.error());
+          }
+
+          @Override
+          public void onPause() {
+            List<PartitionId> some = List.copyOf(known.keySet());
+            List<ErrorCode> errors = List.copyOf(known.values());
+            known.clear();
+            report.accept(some, errors);
+          }
+        });
   }
 }

@@ -120,7 +120,7 @@ public final class SimulatedTransactionCoordinators {
       WriteMarkers markers,
       EffectOrigin<TransactionCoordinator, TransactionRecord, TransactionReply> origin) {
     for (PartitionId partition : markers.partitions()) {
-      WriteMarkers marker = markers.only(partition);
+      WriteMarkers marker = markers.only(List.of(partition));
       node.write(
           marker,
           origin.leaderEpoch(),
