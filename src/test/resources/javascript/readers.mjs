@@ -275,9 +275,8 @@ await should('give up a stop that its own loop awaits', async ({ client, last, w
 await should('close what a block has declared with using', async ({ client, sent, welcome, answer }) => {
   welcome();
   {
-    using _reader = client.subscribe({ topics: ['t'] });
-    await using _table = client.table('t');
-    using _worker = client.work({ topics: ['t'], group: 'q' });
+    await using stack = new AsyncDisposableStack();
+    for (const each of [client.subscribe({ topics: ['t'] }), client.table('t'), client.work({ topics: ['t'], group: 'q' })]) stack.use(each);
   }
   await turn();
   assert.equal(new Set(sent.filter(({ type }) => /unsubscribe|leave/i.test(type)).map(({ streamId }) => streamId)).size, 3);

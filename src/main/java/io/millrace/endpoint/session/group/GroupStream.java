@@ -142,6 +142,7 @@ public final class GroupStream implements StreamMember {
   }
 
   void begin(List<StreamCursor> cursors, GroupStartResolver.Found found) {
+    boolean isResumed = options.memberEpoch() > MemberRequests.JOINING_EPOCH;
     for (StreamCursor cursor : cursors) {
       StartPosition place = found.place(cursor.partition());
       acknowledgements.begin(
@@ -152,6 +153,10 @@ public final class GroupStream implements StreamMember {
           place.leaderEpoch());
       if (found.fresh().contains(cursor.partition())) {
         deliveries.expect(cursor.partition());
+        if (isResumed && place.offset() > 0 && place.skipped() == null) {
+          // It has had records here. Their notice may have ended with its last connection's node.
+          deliveries.onDelivered(cursor.partition());
+        }
       }
     }
     try {

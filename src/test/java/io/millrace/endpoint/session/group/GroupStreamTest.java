@@ -515,6 +515,36 @@ final class GroupStreamTest {
   }
 
   @Test
+  void shouldRepeatTheLostNoticeOfAMemberThatResumesInAQuietPartition() {
+    // given
+    Subscribe.Builder member =
+        member(1).setStart("latest").setMemberId("me").setAutoCommitIntervalMs(0);
+    fixture.groups.isBroken = GroupRequest.NoteDeliveries.class::isInstance;
+    fixture.send(member.build());
+    fixture.broker.growTopic("t", 3);
+    fixture.broker.append(topic, 2, "a");
+    beats(2);
+    List<SpecificRecord> got = fixture.transport.take();
+    assertThat(only(got, Records.class)).hasSize(1);
+    fixture.session.onClosed();
+    fixture.groups.isBroken = request -> false;
+
+    // when
+    SessionFixture.Client again = fixture.another();
+    again.send(
+        member
+            .setMemberEpoch(last(only(got, Assigned.class)).getMemberEpoch())
+            .setStart("offsets")
+            .setOffsets(List.of(new StartOffset("t", 2, 1L)))
+            .build());
+
+    // then
+    assertThat(only(again.transport.take(), Records.class)).isEmpty();
+    assertThat(fixture.groups.asked(GroupRequest.NoteDeliveries.class)).hasSize(1);
+    again.session.onClosed();
+  }
+
+  @Test
   void shouldTakeOverItsIdWhenItsEpochIsOld() {
     // given
     fixture.send(member(1).setMemberId("me").build());
