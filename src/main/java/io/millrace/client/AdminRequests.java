@@ -12,6 +12,7 @@ import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.DescribeSplits;
+import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.SplitReported;
 import io.millrace.protocol.stream.message.SplitTopic;
@@ -20,11 +21,14 @@ import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
+import org.apache.avro.Schema;
 import org.apache.avro.specific.SpecificRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection of an {@link Admin} client, and its requests. A request that can be repeated is
@@ -155,13 +159,58 @@ final class AdminRequests {
   private <A> void ask(Request<A> request) {
     long leftMs =
         Math.max(0, TimeUnit.NANOSECONDS.toMillis(request.deadlineNanos() - loop.nanoTime()));
-    connection.request(
-        request.message(),
-        leftMs,
-        Reply.of(
-            request.expected(),
-            request.promise()::complete,
-            failure -> onFailure(request, failure)));
+    Attempt<A> attempt = new Attempt<>(request);
+    connection.request(attempt::message, leftMs, attempt);
+  }
+
+  /**
+   * One attempt of a request. Its message is made later and on the loop, where an exception for a
+   * null argument would reach no caller.
+   */
+  private final class Attempt<A> implements Reply {
+    private final Request<A> request;
+    private @Nullable StreamException refusal;
+
+    Attempt(Request<A> request) {
+      this.request = request;
+    }
+
+    SpecificRecord message(long id) {
+      try {
+        SpecificRecord message = request.message().apply(id);
+        for (Schema.Field field : message.getSchema().getFields()) {
+          if (!field.schema().isNullable()) {
+            Objects.requireNonNull(message.get(field.pos()), field.name() + " is null");
+          }
+        }
+        return message;
+      } catch (RuntimeException e) {
+        refusal =
+            e instanceof StreamException own
+                ? own
+                : new StreamException(ErrorCode.INVALID_REQUEST, ClientExceptions.reason(e), e);
+        return new GetMetadata(id, List.of()); // It is not sent.
+      }
+    }
+
+    @Override
+    public @Nullable StreamException beforeSend(Welcome broker) {
+      return refusal;
+    }
+
+    @Override
+    public void onAnswer(SpecificRecord answer) {
+      if (request.expected().isInstance(answer)) {
+        request.promise().complete(request.expected().cast(answer));
+      } else {
+        onFailure(ClientExceptions.unexpected(answer));
+      }
+    }
+
+    @Override
+    public void onFailure(StreamException failure) {
+      AdminRequests.this.onFailure(request, failure);
+    }
   }
 
   private void onFailure(Request<?> request, StreamException failure) {

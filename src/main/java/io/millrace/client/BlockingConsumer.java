@@ -133,7 +133,7 @@ public final class BlockingConsumer implements AutoCloseable {
   /** Makes a call on the loop, so that its stages run there even if the broker answers at once. */
   private <T> T awaitOnLoop(Supplier<Future<T>> call) throws InterruptedException {
     Promise<T> done = Promise.promise();
-    consumer.run(() -> call.get().onComplete(done));
+    consumer.run(Callbacks.orFailing(done, () -> call.get().onComplete(done)));
     return BlockingCalls.await(done.future());
   }
 

@@ -91,6 +91,19 @@ final class Callbacks {
     }
   }
 
+  /** The task, with what it throws as the failure of the promise that it should have settled. */
+  static Runnable orFailing(Promise<?> promise, Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException e) {
+        if (!promise.tryFail(e)) {
+          throw e;
+        }
+      }
+    };
+  }
+
   /**
    * The application's future, whose listeners run on the handlers' context whichever completes it.
    */

@@ -316,6 +316,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
    *     StreamException, and reading goes on as before
    */
   public Future<Void> seek(StartPosition position) {
+    Objects.requireNonNull(position, "position"); // Before the hold, which nothing would release.
     Runnable release = target.hold();
     return onLoop(
         (Promise<Void> done) ->
@@ -681,7 +682,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
 
   private <T> Future<T> onLoop(java.util.function.Consumer<Promise<T>> task) {
     Promise<T> promise = callbacks().promise();
-    run(() -> task.accept(promise));
+    run(Callbacks.orFailing(promise, () -> task.accept(promise)));
     return promise.future();
   }
 }

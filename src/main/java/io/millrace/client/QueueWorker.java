@@ -243,7 +243,7 @@ public final class QueueWorker {
 
   private Future<Void> onLoop(Supplier<Future<Void>> task) {
     Promise<Void> done = loop.callbacks().promise();
-    loop.execute(() -> task.get().onComplete(done));
+    loop.execute(Callbacks.orFailing(done, () -> task.get().onComplete(done)));
     return done.future();
   }
 

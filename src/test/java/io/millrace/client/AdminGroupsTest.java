@@ -248,4 +248,17 @@ class AdminGroupsTest {
     assertThat(offsets).extracting(GroupOffset::partition).containsExactly(FIRST, SECOND, OFFLINE);
     assertThat(offsets).extracting(GroupOffset::lag).containsExactly(60L, -1L, -1L);
   }
+
+  @Test
+  void shouldFailOnlyTheCallsWhoseArgumentIsNull() {
+    // when
+    List<Future<?>> calls =
+        List.of(admin.describeGroup(null), admin.deleteTopic(null), admin.describeGroup("delays"));
+    loop.runFor(1_000);
+
+    // then
+    assertThat(calls.get(0).cause()).hasMessage("group is null");
+    assertThat(calls.get(1).cause()).hasCauseInstanceOf(NullPointerException.class);
+    assertThat(calls.get(2).succeeded()).isTrue();
+  }
 }

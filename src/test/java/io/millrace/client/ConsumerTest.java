@@ -618,4 +618,17 @@ class ConsumerTest {
     assertThat(settled(positions).result())
         .isEqualTo(closes ? null : Map.of(TopicPartition.of(TOPIC, 0), 0L));
   }
+
+  @Test
+  void shouldFailACallThatThrowsOnTheLoop() {
+    // given
+    Consumer consumer = consumer();
+
+    // when
+    Future<Void> subscribed = consumer.subscribe(null);
+    loop.runFor(100);
+
+    // then
+    assertThat(subscribed.cause()).isInstanceOf(NullPointerException.class);
+  }
 }
