@@ -12,6 +12,7 @@ import io.millrace.model.TimeSource;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,17 +40,19 @@ public final class Generations implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(Generations.class);
 
   /**
-   * A generation is released before it is full once it has this size and age, since the log's own
-   * fsyncs wait behind a large write-back of segments.
+   * A generation may be released before it is full once it has this size, since awaited fsyncs wait
+   * behind a large write-back of segments.
    */
   private static final int EARLY_RELEASE_BYTES = 8 << 20;
 
-  private static final long EARLY_RELEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  /** The fsync of a segment has a fixed cost, so each must have this size on average. */
+  private static final long BYTES_PER_SEGMENT = 512 << 10;
 
-  /** The fsync of a segment has a fixed cost, so each must also have this age or this size. */
-  private static final long NANOS_PER_SEGMENT = TimeUnit.MILLISECONDS.toNanos(8);
+  /** Or the generation has this age, and each segment the smaller size or an age of its own. */
+  private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long BYTES_PER_SEGMENT = 128 << 10;
+  private static final long OLD_BYTES_PER_SEGMENT = 128 << 10;
+  private static final long OLD_NANOS_PER_SEGMENT = TimeUnit.MILLISECONDS.toNanos(8);
 
   private final Disk disk;
   private final Path directory;
@@ -153,14 +156,19 @@ public final class Generations implements Closeable {
   }
 
   private boolean isReleaseDue() {
-    Generation oldest = live.stream().findFirst().orElse(null);
+    Iterator<Generation> oldestFirst = live.iterator();
+    if (!oldestFirst.hasNext()) {
+      return false;
+    }
+    Generation oldest = oldestFirst.next();
     long ageNanos = time.monotonicNanos() - releasedNanos;
-    return oldest != null
-        && (oldest.isNearlyFull()
-            || (oldest.position() >= EARLY_RELEASE_BYTES
-                && ageNanos >= EARLY_RELEASE_NANOS
-                && (ageNanos >= oldest.segmentCount() * NANOS_PER_SEGMENT
-                    || oldest.position() >= oldest.segmentCount() * BYTES_PER_SEGMENT)));
+    int segments = oldest.segmentCount();
+    long worthBytes = segments * BYTES_PER_SEGMENT;
+    if (ageNanos >= OLD_NANOS) {
+      worthBytes =
+          ageNanos >= segments * OLD_NANOS_PER_SEGMENT ? 0 : segments * OLD_BYTES_PER_SEGMENT;
+    }
+    return oldest.isNearlyFull() || oldest.position() >= Math.max(EARLY_RELEASE_BYTES, worthBytes);
   }
 
   private synchronized void maintain() {

@@ -122,18 +122,18 @@ final class FlushSchedulerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"48, 2000, true", "48, 1000, false", "4, 2000, false"})
-  void shouldSyncTheSegmentsOfALargeGenerationAfterTwoSeconds(
+  @CsvSource({"48, 0, true", "4, 0, false", "4, 2000, false"})
+  void shouldSyncTheSegmentsOfALargeGenerationBeforeItIsFull(
       int writes, int ageMs, boolean isReleased) {
     // given
     growBothFiles();
+    events.clear();
+
+    // when
     for (int i = 0; i < writes; i++) {
       write(3, 62_500);
       finish();
     }
-    events.clear();
-
-    // when
     time.advanceMs(ageMs);
     write(3, 10);
     finish();
