@@ -22,7 +22,7 @@ public interface Sender<M extends BusMessage> {
 
   /**
    * Sends the message, and calls back if it was lost afterwards; its buffers are released by then.
-   * Messages within this node are never lost after this returned true.
+   * Within this node, only a message that was held back for others can be lost after that.
    */
   boolean send(M message, Lost whenLost);
 

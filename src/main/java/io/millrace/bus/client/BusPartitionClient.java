@@ -68,7 +68,7 @@ public final class BusPartitionClient implements PartitionClient {
    *     version
    */
   public BusPartitionClient(LoopBus loop, List<Admission> admissions, LongSupplier imageVersion) {
-    this(loop, new LocalShards(loop.bus(), admissions), imageVersion);
+    this(loop, new LocalShards(loop, admissions), imageVersion);
   }
 
   private BusPartitionClient(LoopBus loop, LocalShards local, LongSupplier imageVersion) {
@@ -116,7 +116,7 @@ public final class BusPartitionClient implements PartitionClient {
       NodeId self,
       LatestImage latest,
       boolean localOnly) {
-    LocalShards local = new LocalShards(loop.bus(), admissions);
+    LocalShards local = new LocalShards(loop, admissions);
     LongSupplier version = () -> latest.get().version();
     if (loop.bus().selfKey().isEmpty()) {
       return new BusPartitionClient(loop, local, version);

@@ -1,7 +1,7 @@
 package io.millrace.bus.client;
 
 import io.millrace.bus.Admission;
-import io.millrace.bus.TypedBus;
+import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.Addresses;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
@@ -15,13 +15,13 @@ final class LocalShards implements ShardPorts {
   /**
    * @param admissions one per shard
    */
-  LocalShards(TypedBus bus, List<Admission> admissions) {
+  LocalShards(LoopBus loop, List<Admission> admissions) {
     List<ShardPort> all = new ArrayList<>(admissions.size());
     for (int shard = 0; shard < admissions.size(); shard++) {
       all.add(
           new ShardPort(
               false,
-              bus.sender(Addresses.shard(shard)),
+              new JoiningSender(loop.bus().sender(Addresses.shard(shard)), loop::execute),
               admissions.get(shard),
               ErrorCode.NOT_LEADER_OR_FOLLOWER,
               () -> false));

@@ -35,7 +35,7 @@ public final class ReplicaStartClient {
     this.self = self;
     this.local =
         new LocalShards(
-            loop.bus(),
+            loop,
             Stream.generate(() -> new Admission(Integer.MAX_VALUE, Long.MAX_VALUE))
                 .limit(shards)
                 .toList());

@@ -59,7 +59,7 @@ abstract class ShardCall implements LoopBus.Pending {
       loop.joinGroup(correlationId, group, this::releaseAdmission);
     }
     sentNanos = port.remote() ? loop.nowNanos() : 0;
-    if (port.remote() ? !port.sender().send(made, this::onLost) : !port.sender().send(made)) {
+    if (!port.sender().send(made, this::onLost)) {
       loop.leaveGroup(correlationId);
       end();
       refuse(port.closed(), port.reason());
@@ -88,10 +88,14 @@ abstract class ShardCall implements LoopBus.Pending {
 
   private void onLost(boolean mayHaveLeft) {
     boolean late = answered;
+    if (!port.remote()) {
+      loop.leaveGroup(correlationId);
+    }
     end();
-    if (!late) {
-      answered = true;
+    if (!late && port.remote()) {
       lost(mayHaveLeft);
+    } else if (!late) {
+      refused(port.closed(), port.reason());
     }
   }
 

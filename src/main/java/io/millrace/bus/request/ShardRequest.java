@@ -87,6 +87,34 @@ public sealed interface ShardRequest extends BusMessage {
     }
   }
 
+  /** Appends of one loop that share a message, and are answered one by one; local. */
+  record Joined(List<Append> appends) implements ShardRequest {
+    @Override
+    public long correlationId() {
+      return appends.getFirst().correlationId();
+    }
+
+    @Override
+    public Address<ReplyBatch> replyTo() {
+      return appends.getFirst().replyTo();
+    }
+
+    @Override
+    public long imageVersion() {
+      return appends.getFirst().imageVersion();
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return appends.getFirst().deadlineNanos();
+    }
+
+    @Override
+    public void discard() {
+      appends.forEach(Append::discard);
+    }
+  }
+
   /**
    * Reads partitions; answered by {@link ShardReply.ReadDone}, which tells whether the shard keeps
    * watching them. It does if {@code waitFor} asks for it and there are fewer than {@code

@@ -198,7 +198,10 @@ final class Shard {
   }
 
   void onRequest(ShardRequest request) {
-    if (mustPark(request) && !isOverdue(request)) {
+    if (request instanceof ShardRequest.Joined joined) {
+      joined.appends().forEach(this::onRequest);
+      return;
+    } else if (mustPark(request) && !isOverdue(request)) {
       parked.add(request);
       if (request instanceof ShardRequest.Append append) {
         append.entries().forEach(entry -> withParkedAppends.add(entry.partition()));

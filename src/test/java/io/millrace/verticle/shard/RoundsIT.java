@@ -71,6 +71,46 @@ class RoundsIT {
   }
 
   @Test
+  void shouldJoinTheLoneBatchesOfOneTurnInTheirOrder() throws InterruptedException {
+    // when
+    node.call(
+        () -> {
+          for (int i = 0; i < 10; i++) {
+            node.client.produce(
+                request(List.of(topic.partitionId(0))),
+                reply -> seen.add("offset " + reply.results().getFirst().baseOffset()));
+          }
+          return true;
+        });
+
+    // then
+    assertThat(next(10))
+        .containsExactlyElementsOf(IntStream.range(0, 10).mapToObj(i -> "offset " + i).toList());
+    assertThat(messages).filteredOn(ShardRequest.class::isInstance).hasSize(1);
+  }
+
+  @Test
+  void shouldRefuseTheJoinedBatchesOfAShardThatHasStopped() throws InterruptedException {
+    // given
+    node.undeploy();
+
+    // when
+    node.call(
+        () -> {
+          for (int i = 0; i < 2; i++) {
+            node.client.produce(
+                request(List.of(topic.partitionId(0))),
+                reply -> seen.add(reply.results().getFirst().error().name()));
+          }
+          return true;
+        });
+
+    // then
+    assertThat(next(2)).containsOnly("NOT_LEADER_OR_FOLLOWER");
+    assertThat(node.admissions).allMatch(admission -> admission.messages() == 0);
+  }
+
+  @Test
   void shouldAnswerTheOthersOfARoundWhileOnePartitionWaits() throws InterruptedException {
     // given
     List<NodeId> both = List.of(TestNode.SELF, new NodeId(1));
@@ -217,7 +257,7 @@ class RoundsIT {
     seen.add(partition.partition() + " " + outcome);
   }
 
-  private void produceEach(List<PartitionId> partitions) {
+  private ProduceRequest request(List<PartitionId> partitions) {
     List<ProduceRequest.Entry> entries =
         partitions.stream()
             .map(
@@ -225,6 +265,10 @@ class RoundsIT {
                     new ProduceRequest.Entry(
                         id, new OwnedBuffer(Unpooled.copiedBuffer(TestBatches.of(1)))))
             .toList();
+    return new ProduceRequest(entries, Acks.ALL, node.version(), TestNode.inMs(TestNode.FAR_MS));
+  }
+
+  private void produceEach(List<PartitionId> partitions) {
     PartitionClient.Results results =
         new PartitionClient.Results() {
           private final List<String> known = new ArrayList<>();
@@ -242,9 +286,7 @@ class RoundsIT {
         };
     node.call(
         () -> {
-          node.client.produceEach(
-              new ProduceRequest(entries, Acks.ALL, node.version(), TestNode.inMs(TestNode.FAR_MS)),
-              results);
+          node.client.produceEach(request(partitions), results);
           return true;
         });
   }
