@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.model.StreamException;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -29,10 +30,13 @@ public final class BlockingProducer implements AutoCloseable {
   private final Producer producer;
   private final @Nullable Vertx owned;
   private final boolean mayHurry;
+  private final long maxBlockNanos;
 
   private BlockingProducer(Producer producer, @Nullable Vertx owned) {
     this.producer = producer;
     this.owned = owned;
+    this.maxBlockNanos =
+        TimeUnit.MILLISECONDS.toNanos(producer.settings().get(ProducerSettings.MAX_BLOCK_MS));
     this.mayHurry = !ProducerSettings.isLingerSet(producer.settings());
   }
 
@@ -68,7 +72,8 @@ public final class BlockingProducer implements AutoCloseable {
   }
 
   /**
-   * Sends a record; waits while there is no room for it in {@code buffer.memory}.
+   * Sends a record; waits while there is no room for it in {@code buffer.memory}. After 1,000
+   * records for a new topic, it also waits briefly for that topic's lookup.
    *
    * @return completes as {@link Producer#send} says
    * @throws StreamException BUFFER_EXHAUSTED if there was no room for max.block.ms; or why the
@@ -103,6 +108,9 @@ public final class BlockingProducer implements AutoCloseable {
 
   private void offer(ProducerRecord record, Completable<RecordMetadata> callback)
       throws InterruptedException {
+    if (!producer.isOnLoop() && !Context.isOnEventLoopThread()) {
+      producer.topics().awaitFirstLookup(record.topic(), maxBlockNanos);
+    }
     if (!producer.offer(record, callback)) {
       BlockingCalls.requireMayBlock(producer.isOnLoop());
       offerWhenThereIsRoom(record, callback);
@@ -111,8 +119,7 @@ public final class BlockingProducer implements AutoCloseable {
 
   private void offerWhenThereIsRoom(ProducerRecord record, Completable<RecordMetadata> callback)
       throws InterruptedException {
-    int maxBlockMs = producer.settings().get(ProducerSettings.MAX_BLOCK_MS);
-    long deadline = producer.loop().nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxBlockMs);
+    long deadline = producer.loop().nanoTime() + maxBlockNanos;
     do {
       long leftNanos = deadline - producer.loop().nanoTime();
       if (!producer.awaitRoom(record, Math.min(leftNanos, LOOK_NANOS)) && leftNanos <= LOOK_NANOS) {

@@ -374,7 +374,6 @@ final class PartitionSender implements SendWindow.Sender {
   void onWritten(ProduceBatch batch, long baseOffset, long logAppendTimeMs) {
     if (inFlight.remove(batch)) {
       long nowNanos = loop.nanoTime();
-      route.roundTrips().add(nowNanos - batch.sentNanos());
       wasLate = route.roundTrips().isLate(nowNanos - batch.sentNanos());
       queue.growth().onWritten(batch.uncompressedBytes(), nowNanos);
       releaseMemory(batch);

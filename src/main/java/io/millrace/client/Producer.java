@@ -437,6 +437,10 @@ public final class Producer {
     return memory.awaitRoom(topics.memoryFor(record), nanos);
   }
 
+  ProducerTopics topics() {
+    return topics;
+  }
+
   /** The error of a record that found no room. */
   StreamException exhausted(ProducerRecord record) {
     return topics.exhausted(List.of(record));

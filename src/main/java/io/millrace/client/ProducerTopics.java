@@ -92,6 +92,14 @@ final class ProducerTopics {
     return topic(record.topic()).append(record, sizeBound, whoWaits);
   }
 
+  /** See {@link TopicQueues#awaitFirstLookup}. */
+  void awaitFirstLookup(String topic, long maxNanos) throws InterruptedException {
+    TopicQueues queues = topics.get(topic);
+    if (queues != null) {
+      queues.awaitFirstLookup(maxNanos);
+    }
+  }
+
   /** The queues of a topic. The metadata of a new one is fetched in the background. */
   TopicQueues topic(String name) {
     TopicQueues queues = topics.get(name);
@@ -219,6 +227,7 @@ final class ProducerTopics {
       queues.recount(now.queues().subList(0, partitions));
     }
     queues.resolve(now.queues().subList(0, partitions));
+    queues.endFirstLookup();
     onChange.run();
   }
 
@@ -243,6 +252,7 @@ final class ProducerTopics {
     TopicQueues queues = topics.get(topic);
     if (queues != null) {
       failing.onMissing(queues, answer);
+      queues.endFirstLookup();
     }
   }
 
@@ -254,6 +264,7 @@ final class ProducerTopics {
       topics.remove(topic);
       failing.forget(queues);
       queues.refuse(failure);
+      queues.endFirstLookup();
       onChange.run();
     }
   }
@@ -265,6 +276,9 @@ final class ProducerTopics {
   void expire() {
     long nanos = TimeUnit.MILLISECONDS.toNanos(settings.get(ProducerSettings.MAX_BLOCK_MS));
     for (TopicQueues queues : topics.values()) {
+      if (sender.connection().channel().hasFailedEverywhere()) {
+        queues.endFirstLookup();
+      }
       KeyLocator locator = queues.locator();
       if (locator != null && queues.hasParked()) {
         queues.expireParked(SendSettings.of(settings).deliveryTimeoutNanos(), locator.timedOut());

@@ -409,16 +409,19 @@ final class RecordSender implements Connection.Listener {
     private final PartitionSender sender;
     private final ProduceBatch batch;
     private final SendWindow.Slot slot;
+    private final boolean wasAlone;
 
     private BatchReply(Connection route, PartitionSender sender, ProduceBatch batch) {
       this.route = route;
       this.sender = sender;
       this.batch = batch;
+      this.wasAlone = route.isIdle();
       this.slot = route.window().onSent(loop.nanoTime());
     }
 
     @Override
     public void onAnswer(SpecificRecord answer) {
+      route.roundTrips().add(loop.nanoTime() - slot.sentNanos, wasAlone);
       leaveWindow();
       if (answer instanceof ProducedBatch produced) {
         sender.onWritten(batch, produced.getBaseOffset(), produced.getLogAppendTimeMs());

@@ -9,7 +9,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +23,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread appends; the loop does the rest.
  */
 final class TopicQueues {
+  static final int UNHINDERED_RECORDS = 1_000;
+  private static final long FIRST_LOOKUP_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final String topic;
   private final Partitioner partitioner;
   private final BufferMemory memory;
   private final EventLoop loop;
   private final ClientMetrics metrics;
   private final Runnable refresh;
+  private final CountDownLatch firstLookup = new CountDownLatch(1);
 
   private volatile @Nullable List<PartitionQueue> queues; // Null until the topic is known.
   private volatile int resolvedCount; // A record for a later partition waits for a new count.
@@ -61,6 +67,28 @@ final class TopicQueues {
 
   boolean isKnown() {
     return queues != null;
+  }
+
+  /**
+   * Lets a thread that has sent many records to a new topic wait for the first lookup. It would
+   * otherwise fill its buffer, and take the processor from the loop that is connecting.
+   */
+  void awaitFirstLookup(long maxNanos) throws InterruptedException {
+    if (firstLookup.getCount() > 0 && parkedCount() >= UNHINDERED_RECORDS) {
+      var _ = firstLookup.await(Math.min(maxNanos, FIRST_LOOKUP_NANOS), TimeUnit.NANOSECONDS);
+      endFirstLookup();
+    }
+  }
+
+  private int parkedCount() {
+    synchronized (parked) {
+      return parked.size();
+    }
+  }
+
+  /** Called when the topic's lookup has an answer, or no broker can be reached. */
+  void endFirstLookup() {
+    firstLookup.countDown();
   }
 
   /** See {@link FailingTopics}. */
