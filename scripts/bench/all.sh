@@ -14,7 +14,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 fail() { echo "all.sh: $*" >&2; exit 2; }
 
-readonly CASES='start returning quiet replicas steady java-client producers sockets throughput partitions slow-disk cluster'
+readonly CASES='start returning quiet everyday everyday-cluster steady java-client producers sockets throughput partitions slow-disk cluster'
 readonly LOGS=$PWD/target/benchmarks
 PATH=$PATH:/usr/sbin
 
@@ -26,7 +26,8 @@ choose_case() {
     start) minutes=3 script='starts.sh' long='' short='ARCHIVE_SECONDS=20' ;;
     returning) minutes=6 script='backlogs.sh catch-up' long='SCALE=0.4' short='SCALE=0.1 AGE_SECONDS=0' ;;
     quiet) minutes=3 script='quiet.sh' long='' short="PARTITIONS=30 $brief" ;;
-    replicas) minutes=5 script='compare.sh kafka target/millrace.jar 3-replicas' long="$paced WARM_UP_SECONDS=90 RATE=3000" short="$paced $brief RATE=100" ;;
+    everyday) minutes=9 script='clients.sh tcp paced-10000 paced-50000 pacedmixed-10000' long='WARM_UP_SECONDS=40' short=$brief ;;
+    everyday-cluster) minutes=5 script='clients.sh tcp paced-1000' long='NODES=3 WARM_UP_SECONDS=80' short="NODES=3 $brief" ;;
     steady) minutes=4 script='compare.sh kafka target/millrace.jar 12-partitions-tuned' long="$paced WARM_UP_SECONDS=60" short="$paced $brief RATE=500" ;;
     java-client) minutes=2 script='clients.sh tcp send-1000 drain-1000' long='MEASURED_SECONDS=4' short=$brief ;;
     producers) minutes=2 script='clients.sh tcp apache-16' long='WARM_UP_SECONDS=25 MEASURED_SECONDS=4' short=$brief ;;
@@ -111,7 +112,7 @@ case ${1:-} in
   --list)
     for name in $CASES; do
       choose_case "$name"
-      printf '%-12s %s min  %s\n' "$name" "$minutes" "${long:+$long }scripts/bench/$script"
+      printf '%-16s %s min  %s\n' "$name" "$minutes" "${long:+$long }scripts/bench/$script"
     done
     exit
     ;;

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures what one application gets through Millrace's own clients, with default settings and as fast as it can.
+# Measures what one application gets through Millrace's own clients, with default settings.
 #
 #   scripts/bench/clients.sh tcp [CASE...]         the Java client, beside Apache Kafka 4.4.0 with its own; keyed records in 12 partitions
 #       send-100, send-1000     one thread sends records of so many bytes
@@ -8,6 +8,8 @@
 #       apache-16               the same, with Kafka's producers for both servers
 #       through-1000            a producer sends records of 100 bytes to so many partitions, and a consumer checks each; not run by default
 #       mixed-1000              the same, with Kafka's clients for both servers
+#       paced-10000             as through-1000, at so many records a second; on several nodes with 300 partitions; not run by default
+#       pacedmixed-10000        the same, with Kafka's clients for both servers
 #   scripts/bench/clients.sh websocket [CASE...]   the JavaScript client, beside NATS JetStream with its own; JSON of 180 bytes in one partition
 #       send-1, send-200        so many writers share a client, and each waits for its acknowledgement
 #       echo                    one writer also waits until it has read its record
@@ -78,7 +80,7 @@ printf 'figures\trecords/s\tµs of the client for a record\tµs of the server fo
 for name in "${cases[@]}"; do
   # The clients of many partitions take longer to reach their rate.
   again=1
-  [[ $name != through-* && $name != mixed-* ]] || again=4
+  [[ $name != through-* && $name != mixed-* && $name != paced* ]] || again=4
   for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
     for system in $(in_turn "$other" millrace); do
       echo "$name $((round > 1 ? again : ${WARM_UP_SECONDS:-$warm_up})) ${MEASURED_SECONDS:-5}" >&"${orders[$system]}"

@@ -17,6 +17,7 @@ import java.util.Scanner;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -43,6 +44,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class TcpClients {
   private static final int PARTITIONS = 12;
   private static final int MANY_PARTITIONS = 100;
+  private static final int PACED_PARTITIONS = 1_000;
+  private static final int PACED_CLUSTER_PARTITIONS = 300;
+  private static final long MAX_DEBT_NANOS = 100_000_000;
   private static final int MANY_VALUE_BYTES = 1_000;
   private static final int THROUGH_VALUE_BYTES = 100;
   private static final int BACKLOG_BYTES = 300_000_000;
@@ -65,7 +69,11 @@ final class TcpClients {
   /** Whether a consumer reads each record, which then counts only once it has arrived. */
   private boolean isChecked;
 
+  /** The records a second of a paced load; 0 for as many as possible. */
+  private int rate;
+
   private long checked;
+  private long dueNanos = System.nanoTime();
   private volatile long read;
   private volatile boolean isSent;
 
@@ -102,7 +110,7 @@ final class TcpClients {
   }
 
   private static TcpClients of(String kind, int number, String[] words) {
-    boolean isOwnClient = words.length > 2 && !kind.equals("apache") && !kind.equals("mixed");
+    boolean isOwnClient = words.length > 2 && !List.of("apache", "mixed", "pacedmixed").contains(kind);
     String address = words[isOwnClient ? 2 : 1];
     return switch (kind) {
       case "send", "drain" -> new TcpClients(isOwnClient, address, number, 1, PARTITIONS);
@@ -110,6 +118,12 @@ final class TcpClients {
           new TcpClients(isOwnClient, address, MANY_VALUE_BYTES, number, MANY_PARTITIONS);
       case "through", "mixed" ->
           new TcpClients(isOwnClient, address, THROUGH_VALUE_BYTES, 1, number);
+      case "paced", "pacedmixed" -> {
+        int partitions = words[0].contains(",") ? PACED_CLUSTER_PARTITIONS : PACED_PARTITIONS;
+        TcpClients load = new TcpClients(isOwnClient, address, THROUGH_VALUE_BYTES, 1, partitions);
+        load.rate = number;
+        yield load;
+      }
       default -> throw new IllegalArgumentException("there is no case " + kind);
     };
   }
@@ -153,7 +167,7 @@ final class TcpClients {
     for (int i = 0; i < clients; i++) {
       loads.add(new FutureTask<>(() -> run(isDrain)));
     }
-    isChecked = kind.equals("through") || kind.equals("mixed");
+    isChecked = kind.equals("through") || kind.equals("mixed") || rate > 0;
     if (isChecked) {
       loads.add(new FutureTask<>(this::readAll));
     }
@@ -261,6 +275,7 @@ final class TcpClients {
       Completable<RecordMetadata> done = (written, cause) -> onSent(cause);
       try (var producer = BlockingProducer.open(Map.of("bootstrap.servers", address))) {
         for (int i = 0; i < count && isRunning; i++) {
+          awaitTurn();
           producer.send(new ProducerRecord(topic, KEYS[i % KEYS.length], valueOf(i)), done);
         }
       }
@@ -270,10 +285,20 @@ final class TcpClients {
     var bytes = new ByteArraySerializer();
     try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", address), bytes, bytes)) {
       for (int i = 0; i < count && isRunning; i++) {
+        awaitTurn();
         byte[] key = KEYS[i % KEYS.length];
         producer.send(
             new org.apache.kafka.clients.producer.ProducerRecord<>(topic, key, valueOf(i)), done);
       }
+    }
+  }
+
+  /** Paces the sends. After a long pause, such as that of the start, they do not catch up. */
+  private void awaitTurn() {
+    if (rate > 0) {
+      long nowNanos = System.nanoTime();
+      dueNanos = Math.max(dueNanos + 1_000_000_000L / rate, nowNanos - MAX_DEBT_NANOS);
+      LockSupport.parkNanos(dueNanos - nowNanos);
     }
   }
 

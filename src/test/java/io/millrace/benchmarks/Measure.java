@@ -10,6 +10,7 @@ enum Measure {
   CPU_SHARE_WITHOUT_JIT("CPU time without the JIT compilers", "ms/s"),
   CPU("CPU time", "s/GB"),
   CPU_WITHOUT_JIT("CPU time without the JIT compilers", "s/GB"),
+  CPU_PER_RECORD("CPU time", "µs/record"),
   P50("median latency", "ms"),
   P99("p99 latency", "ms"),
   MEMORY("resident memory", "MB"),

@@ -26,8 +26,12 @@ final class Results {
                   client("slow-disk", "through-1000", "1,000 partitions, slow disk"),
                   client("cluster", "through-12", "three nodes, 12 partitions"),
                   client("cluster", "through-1000", "three nodes, 1,000 partitions")),
+              List.of(
+                  cost("everyday", "paced-10000", "10,000 a second"),
+                  cost("everyday", "paced-50000", "50,000 a second"),
+                  cost("everyday", "pacedmixed-10000", "Kafka's clients, 10,000 a second"),
+                  cost("everyday-cluster", "paced-1000", "three nodes, 1,000 a second")),
               paced("steady", "12-partitions-tuned", "one broker"),
-              paced("replicas", "3-replicas", "three replicas"),
               List.of(
                   quiet("network kB/s", Measure.NETWORK),
                   quiet("CPU ms/s", Measure.CPU_SHARE),
@@ -145,6 +149,10 @@ final class Results {
 
   private static Source client(String name, String row, String load) {
     return new Source(name, row, "records/s", load, Measure.THROUGHPUT);
+  }
+
+  private static Source cost(String name, String row, String load) {
+    return new Source(name, row, "µs of the server for a record", load, Measure.CPU_PER_RECORD);
   }
 
   private static Source sockets(String column, Measure measure) {
