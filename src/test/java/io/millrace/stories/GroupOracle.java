@@ -195,7 +195,9 @@ final class GroupOracle extends StreamOracle {
     super.judge(log, offset, isRemoval);
     Past past = pastOf(log);
     past.isAssigned = true;
-    past.isUsed = true;
+    // Records do not count while the group has a commit, which may go with its topic later.
+    past.isUsed |=
+        !past.isNew || logs().stream().allMatch(each -> pastOf(each).highestCommit == NONE);
     past.lastOffset = offset;
     lastLog = log;
     if (isAutomatic()) {

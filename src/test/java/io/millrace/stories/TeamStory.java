@@ -45,6 +45,7 @@ final class TeamStory {
   private final Set<String> failed = ConcurrentHashMap.newKeySet();
   private final List<Running> running = new ArrayList<>();
   private final List<CompletableFuture<?>> writes = new ArrayList<>();
+  private final List<Link> links = new ArrayList<>();
   private int release;
   private int startedCount;
   private int writtenCount;
@@ -85,6 +86,7 @@ final class TeamStory {
         for (Running each : running) {
           each.instance().close();
         }
+        links.forEach(Link::close);
       }
       return Optional.empty();
     } catch (Exception | AssertionError e) {
@@ -148,13 +150,19 @@ final class TeamStory {
     String where = CONDITIONS.get(itsRelease).where();
     Instance.Role role = new Instance.Role(name, kind, topic, where, oracle.offsets());
     oracle.note("join " + role);
+    // JavaScript chooses among its addresses at random, so the others work only once it has joined.
+    List<Link> others = node == null ? List.of() : world.linksToOthers();
+    links.addAll(others);
+    others.forEach(link -> link.cut(true));
+    List<String> addresses = new ArrayList<>(List.of(world.firstAddress(Listener.HTTP)));
+    others.forEach(link -> addresses.add(link.address()));
     Instance instance =
         node == null
-            ? new JavaInstance(
-                world, world.addresses(Listener.TCP).getFirst(), role, oracle, failed)
-            : node.openInstance(world.addresses(Listener.HTTP), role, oracle);
+            ? new JavaInstance(world, world.firstAddress(Listener.TCP), role, oracle, failed)
+            : node.openInstance(addresses, role, oracle);
     running.add(new Running(name, instance, itsRelease));
     instance.awaitJoined();
+    others.forEach(Link::restore);
   }
 
   /** Starts the first instance of the next release. */

@@ -91,8 +91,16 @@ final class World implements AutoCloseable {
         : List.of(Event.MINUTE, Event.RESTART, Event.MINUTE);
   }
 
-  List<String> addresses(Listener listener) {
-    return nodes.ids().stream().map(node -> nodes.address(node, listener)).toList();
+  String firstAddress(Listener listener) {
+    return nodes.address(1, listener);
+  }
+
+  /** Links to the HTTP ports of the other nodes. */
+  List<Link> linksToOthers() {
+    return nodes.ids().stream()
+        .skip(1)
+        .map(node -> new Link(links, linkClient, nodes.port(node, Listener.HTTP)))
+        .toList();
   }
 
   /** The number of connections with a subscription on the second node. */
@@ -174,8 +182,7 @@ final class World implements AutoCloseable {
         if (event == Event.MINUTE) {
           nodes.advanceClock(Duration.ofSeconds(61));
         } else if (event == Event.MOVES) {
-          long before = readersOfSecondNode();
-          Await.until("readers have moved", () -> readersOfSecondNode() > before);
+          Await.until("readers have moved", () -> readersOfSecondNode() > 0);
         } else {
           nodes.stop(List.of(1));
           nodes.start(List.of(1));
