@@ -1,16 +1,19 @@
 package io.millrace.client;
 
 import io.millrace.model.BackupProgress;
+import io.millrace.model.ByteRates;
 import io.millrace.model.ClusterOutline;
 import io.millrace.model.LossReport;
 import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.RestoreRequest;
 import io.millrace.model.RestoreSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicRestoreReport;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.BackupDescribed;
@@ -23,6 +26,7 @@ import io.millrace.protocol.stream.message.DescribeBackup;
 import io.millrace.protocol.stream.message.DescribeMetadataVersion;
 import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.DescribeOutline;
+import io.millrace.protocol.stream.message.DescribeTraffic;
 import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataVersionDescribed;
@@ -33,6 +37,7 @@ import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.NodeStopChecked;
 import io.millrace.protocol.stream.message.OutlineDescribed;
 import io.millrace.protocol.stream.message.PlanMoves;
+import io.millrace.protocol.stream.message.PlanTraffic;
 import io.millrace.protocol.stream.message.PlannedNode;
 import io.millrace.protocol.stream.message.RecordsRestored;
 import io.millrace.protocol.stream.message.RemoveNode;
@@ -44,10 +49,15 @@ import io.millrace.protocol.stream.message.Restored;
 import io.millrace.protocol.stream.message.RestoredRange;
 import io.millrace.protocol.stream.message.StoreClaimed;
 import io.millrace.protocol.stream.message.TopicChanged;
+import io.millrace.protocol.stream.message.TrafficDescribed;
+import io.millrace.protocol.stream.message.TrafficEntry;
+import io.millrace.protocol.stream.message.TrafficPlanned;
 import io.vertx.core.Future;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The requests of an {@link Admin} that change which nodes hold the data, or restore it.
@@ -268,6 +278,70 @@ public final class ClusterAdmin {
                 reply.getMoves(),
                 reply.getBlocked(),
                 reply.getNodes().stream().map(ClusterAdmin::plannedNode).toList()));
+  }
+
+  /** Finds each node's traffic before and after a rebalance; empty during an upgrade. */
+  public Future<List<PlannedTraffic>> planRebalanceTraffic() {
+    return planTraffic(MovePlan.Action.REBALANCE, -1);
+  }
+
+  /** Finds each node's traffic before and after a drain; empty during an upgrade. */
+  public Future<List<PlannedTraffic>> planDrainTraffic(int nodeId) {
+    return planTraffic(MovePlan.Action.DRAIN, nodeId);
+  }
+
+  private Future<List<PlannedTraffic>> planTraffic(MovePlan.Action action, int nodeId) {
+    return requests
+        .isSupported(Features.TRAFFIC)
+        .compose(
+            isKnown ->
+                !isKnown
+                    ? Future.succeededFuture(List.of())
+                    : requests.ask(
+                        id -> new PlanTraffic(id, action.text(), nodeId),
+                        true,
+                        TrafficPlanned.class,
+                        reply ->
+                            reply.getNodes().stream()
+                                .map(
+                                    node ->
+                                        new PlannedTraffic(
+                                            node.getNodeId(),
+                                            node.getBytesPerSecond(),
+                                            node.getBytesPerSecondAfter()))
+                                .toList()));
+  }
+
+  /** The traffic of the last seconds by node id, without the nodes that do not tell it. */
+  public Future<Map<Integer, ByteRates>> nodeTraffic() {
+    return traffic("");
+  }
+
+  /** The traffic of the last seconds by partition; empty if the node does not tell it. */
+  public Future<Map<Integer, ByteRates>> partitionTraffic(TopicName topic) {
+    return traffic(topic.value());
+  }
+
+  private Future<Map<Integer, ByteRates>> traffic(String topic) {
+    return requests
+        .isSupported(Features.TRAFFIC)
+        .compose(
+            isKnown ->
+                !isKnown
+                    ? Future.succeededFuture(Map.of())
+                    : requests.ask(
+                        id -> new DescribeTraffic(id, topic),
+                        true,
+                        TrafficDescribed.class,
+                        reply ->
+                            reply.getEntries().stream()
+                                .collect(
+                                    Collectors.toMap(
+                                        TrafficEntry::getId,
+                                        each ->
+                                            new ByteRates(
+                                                each.getBytesInPerSecond(),
+                                                each.getBytesOutPerSecond())))));
   }
 
   private static MovePlan.Node plannedNode(PlannedNode node) {

@@ -74,6 +74,7 @@ public final class ProblemSections {
               Kind.DECISION_FAILED,
               Kind.LEARNER),
           at("operate/scaling.html#balancing-disk-usage", Kind.UNEVEN_DISKS, Kind.DISK_UNREPORTED),
+          at("operate/scaling.html#balancing-traffic", Kind.BUSY_NODE),
           at("operate/scaling.html#draining-a-node", Kind.DRAINING),
           at("operate/scaling.html#growing-each-kind-of-load", Kind.FEW_PARTITIONS),
           at("operate/scaling.html#partition-reassignment", Kind.MOVING),

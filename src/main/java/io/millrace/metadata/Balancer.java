@@ -32,10 +32,16 @@ import java.util.stream.Stream;
  * single topic cannot undo each other.
  *
  * <p>It plans no move that does not fit its target's disk. {@link ByteBalancer} evens out the
- * bytes.
+ * bytes, and {@link TrafficExchanges} the traffic.
  */
 final class Balancer {
   static final int DEFAULT_REPLICAS = 3;
+
+  /**
+   * The gap between two brokers' leaders of one topic from which it is evened out in a busy
+   * cluster. {@link TrafficExchanges} may leave a smaller one.
+   */
+  private static final int BUSY_LEADER_GAP = 4;
 
   private final ClusterImage image;
   private final BrokerLoad load;
@@ -417,7 +423,7 @@ final class Balancer {
         && disks.fitsForBalance(from, to, copyBytes(topic, partition));
   }
 
-  private static List<NodeId> replaced(List<NodeId> replicas, NodeId from, NodeId to) {
+  static List<NodeId> replaced(List<NodeId> replicas, NodeId from, NodeId to) {
     List<NodeId> target = new ArrayList<>(replicas);
     target.set(target.indexOf(from), to);
     return target;
@@ -450,20 +456,21 @@ final class Balancer {
    * does not stay on one broker.
    */
   private Optional<Move> mostUneven(BrokerLoad counted, Collection<TopicImage> topics) {
+    int gap = counted != load && disks.sizes().rates().matters() ? BUSY_LEADER_GAP : 2;
     int fewest = candidates.stream().mapToInt(counted::leaders).min().orElse(0);
     Move best = null;
     int bestGain = 0;
     for (TopicImage topic : topics) {
       for (PartitionImage partition : topic.partitions()) {
         NodeId preferred = partition.replicas().get(0);
-        if (counted.leaders(preferred) - fewest < 2) {
+        if (counted.leaders(preferred) - fewest < gap) {
           continue;
         }
         BrokerLoad ofTopic = loadOf(topic);
         for (NodeId other : partition.replicas()) {
           int gain = ofTopic.leaders(preferred) - ofTopic.leaders(other);
           if (gain > bestGain
-              && counted.leaders(preferred) - counted.leaders(other) >= 2
+              && counted.leaders(preferred) - counted.leaders(other) >= gap
               && candidates.contains(other)
               && isWhole(topic, partition)) {
             bestGain = gain;
@@ -475,7 +482,7 @@ final class Balancer {
     return Optional.ofNullable(best);
   }
 
-  private static List<NodeId> preferring(List<NodeId> replicas, NodeId first) {
+  static List<NodeId> preferring(List<NodeId> replicas, NodeId first) {
     List<NodeId> target = new ArrayList<>(replicas);
     Collections.swap(target, 0, target.indexOf(first));
     return target;

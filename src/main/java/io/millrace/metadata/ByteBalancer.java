@@ -65,6 +65,10 @@ final class ByteBalancer {
   private final Map<NodeId, Set<Placed>> held = new LinkedHashMap<>();
   private final Set<Placed> changed = new LinkedHashSet<>();
   private final Set<NodeId> growing;
+
+  /** The brokers with a replica of a partition that the plan copies, which a step may refund. */
+  private final Set<NodeId> refunding = new HashSet<>();
+
   private final Balancer.Goal goal;
   private final double price;
   private long visits;
@@ -156,6 +160,9 @@ final class ByteBalancer {
   }
 
   private void hold(Placed placed) {
+    if (!placed.today.containsAll(placed.replicas)) {
+      refunding.addAll(placed.replicas);
+    }
     boolean isFree =
         goal != Balancer.Goal.NECESSARY
             && !placed.topic.placedByHand()
@@ -184,6 +191,7 @@ final class ByteBalancer {
         for (NodeId to : byUse) {
           if (!from.equals(to)
               && (due.contains(from) || due.contains(to))
+              && mayGain(from, to)
               && visits < MAX_VISITS
               && improve(from, to)) {
             improved.addAll(List.of(from, to));
@@ -194,6 +202,13 @@ final class ByteBalancer {
     return changed.stream()
         .map(each -> new Balancer.Move(each.topic, each.partition, List.copyOf(each.replicas)))
         .toList();
+  }
+
+  /** Without a refund, no copy is worth its price between disks that are within the tolerance. */
+  private boolean mayGain(NodeId from, NodeId to) {
+    return refunding.contains(from)
+        || refunding.contains(to)
+        || Math.abs(disks.use(from, 0) - disks.use(to, 0)) > price / 2;
   }
 
   /** Tries each replica of one broker, the largest first: alone, and with its best partners. */
@@ -395,5 +410,6 @@ final class ByteBalancer {
     load.moveReplica(step.from(), step.to());
     loadOf(placed.topic).moveReplica(step.from(), step.to());
     changed.add(placed);
+    refunding.addAll(placed.replicas);
   }
 }

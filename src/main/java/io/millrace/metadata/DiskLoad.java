@@ -114,6 +114,15 @@ final class DiskLoad {
     return capacityBytes == 0 ? 0 : (double) (usedBytes(node) + moreBytes) / capacityBytes;
   }
 
+  /** The used share of those of these brokers that have a volume of their own; 0 if none has. */
+  double meanUse(List<NodeId> nodes) {
+    List<NodeId> own = nodes.stream().filter(sizes.weights()::containsKey).toList();
+    return own.isEmpty()
+        ? 0
+        : own.stream().mapToDouble(this::usedBytes).sum()
+            / own.stream().mapToDouble(this::capacityBytes).sum();
+  }
+
   /**
    * The space that is missing for these bytes and the reserve. The reserve is for the logs' growth,
    * so it is at most their size: a few records fit on a laptop that other files have filled.

@@ -111,8 +111,8 @@ final class DiskReports {
     return report != null && report.incarnation() == broker.incarnation();
   }
 
-  DiskSizes sizes(ClusterImage image) {
+  DiskSizes sizes(ClusterImage image, PartitionRates rates) {
     reports.keySet().removeIf(node -> image.broker(node).isEmpty());
-    return new DiskSizes(image, reports.values(), missing(image));
+    return new DiskSizes(image, reports.values(), missing(image), rates);
   }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable snapshot of the running brokers' disk reports. */
+/** An immutable snapshot of the running brokers' reports of their disks and their traffic. */
 final class DiskSizes {
   /** The steps of a weight for each doubling, so that nearly equal disks mostly count as equal. */
   private static final double WEIGHT_STEPS = 16 / Math.log(2);
@@ -21,8 +21,14 @@ final class DiskSizes {
   private final Map<PartitionId, Long> largest = new HashMap<>();
   private final Map<NodeId, Double> weights = new HashMap<>();
   private final Set<NodeId> silent;
+  private final PartitionRates rates;
 
-  DiskSizes(ClusterImage image, Collection<DiskReport> all, Collection<NodeId> silent) {
+  DiskSizes(
+      ClusterImage image,
+      Collection<DiskReport> all,
+      Collection<NodeId> silent,
+      PartitionRates rates) {
+    this.rates = rates;
     this.silent = Set.copyOf(silent);
     Map<String, Long> users =
         all.stream()
@@ -71,6 +77,15 @@ final class DiskSizes {
 
   boolean balancesBytes() {
     return weights.size() > 1;
+  }
+
+  PartitionRates rates() {
+    return rates;
+  }
+
+  /** Whether more than counts decides the moves, so that they need a whole plan. */
+  boolean needsPlans() {
+    return balancesBytes() || rates.matters();
   }
 
   /** The size that a new replica of this partition will have. */

@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
@@ -16,14 +17,18 @@ import java.util.function.Function;
 
 /**
  * The computation of a whole plan from a snapshot. It lets {@link Balancer} and {@link
- * ByteBalancer} take turns on a copy of the image, in which each move completes at once. The plan
- * is the difference to the real image, so a replica is copied only to its final place.
+ * ByteBalancer} take turns on a copy of the image, in which each move completes at once. {@link
+ * TrafficExchanges} follow. The plan is the difference to the real image, so a replica is copied
+ * only to its final place.
  *
  * <p>Threading: any one thread. It can take seconds in a large cluster, so not the controller's.
  */
 public final class MovePlanner {
   /** The gap between disks that a plan leaves, as a share of the mean use: 2.4 points at 60 %. */
   private static final double TOLERANCE = 0.04;
+
+  /** The mean use that emptier disks count as in a busy cluster, which leaves room for traffic. */
+  private static final double LEAST_BUSY_USE = 0.5;
 
   private static final int MAX_TURNS = 12;
   private static final int NO_LIMIT = Integer.MAX_VALUE;
@@ -43,19 +48,26 @@ public final class MovePlanner {
     final BalanceIntent intent;
     final Set<NodeId> leftOut;
     private final MovePlan summary;
+    private final List<PlannedTraffic> traffic;
 
     private Result(
-        MovePlanner planner, List<Balancer.Move> moves, BalanceIntent intent, MovePlan summary) {
+        MovePlanner planner, List<Balancer.Move> moves, BalanceIntent intent, PlanSummary summary) {
       this.image = planner.image;
       this.goal = planner.goal;
       this.moves = moves;
       this.intent = intent;
       this.leftOut = Balancer.unavailable(planner.image, planner.sizes);
-      this.summary = summary;
+      this.summary = summary.of(planner.balances);
+      this.traffic = summary.traffic();
     }
 
     public MovePlan summary() {
       return summary;
+    }
+
+    /** The traffic of the running nodes. */
+    public List<PlannedTraffic> traffic() {
+      return traffic;
     }
   }
 
@@ -86,6 +98,12 @@ public final class MovePlanner {
     if (sizes.balancesBytes() && (unfinished.isPending() || needsBytes(start, planned))) {
       planned = byBytes(start, planned);
     }
+    if (sizes.rates().matters()
+        && (goal == Balancer.Goal.EVEN_TOPICS
+            || unfinished.isPending()
+            || copies(start, planned))) {
+      planned = byTraffic(start, planned);
+    }
     List<Balancer.Move> moves = differences(image, planned);
     // Missing replicas come first, the quickest first. Then the largest bring the most relief.
     moves.sort(
@@ -101,7 +119,7 @@ public final class MovePlanner {
               BalanceIntent.ofGrowth(ByteBalancer.growing(start, planned, unfinished));
           case EVEN_TOPICS -> unfinished.isRequested() ? unfinished : BalanceIntent.REQUESTED;
         };
-    return new Result(this, moves, intent, new PlanSummary(image, planned, sizes).of(balances));
+    return new Result(this, moves, intent, new PlanSummary(image, planned, sizes));
   }
 
   /** The moves in progress that can complete. */
@@ -122,11 +140,35 @@ public final class MovePlanner {
 
   /** Sizes alone start moves only on request, and from twice the gap that a plan leaves. */
   private boolean needsBytes(ClusterImage start, ClusterImage planned) {
-    return differences(start, planned).stream().anyMatch(Balancer.Move::copies)
+    return copies(start, planned)
         || (goal == Balancer.Goal.EVEN_TOPICS
-            && !new ByteBalancer(start, planned, sizes, goal, unfinished, 2 * TOLERANCE)
+            && !new ByteBalancer(start, planned, sizes, goal, unfinished, 2 * tolerance())
                 .improve()
                 .isEmpty());
+  }
+
+  private static boolean copies(ClusterImage before, ClusterImage after) {
+    return differences(before, after).stream().anyMatch(Balancer.Move::copies);
+  }
+
+  /** The gap between disks that a plan leaves, as a share of the mean use. */
+  private double tolerance() {
+    double meanUse =
+        sizes.rates().matters()
+            ? new DiskLoad(image, sizes).meanUse(ReplicaPlacement.candidates(image))
+            : 0;
+    return meanUse == 0 ? TOLERANCE : TOLERANCE * Math.max(1, LEAST_BUSY_USE / meanUse);
+  }
+
+  private ClusterImage byTraffic(ClusterImage start, ClusterImage planned) {
+    List<NodeId> growing = ByteBalancer.growing(start, planned, unfinished);
+    ClusterImage copied =
+        completed(
+            planned,
+            new ReplicaExchanges(start, planned, sizes, goal, growing, tolerance()).plan());
+    return goal == Balancer.Goal.NECESSARY
+        ? copied
+        : completed(copied, LeaderExchanges.plan(copied, sizes, any -> true));
   }
 
   private ClusterImage byCount(ClusterImage from) {
@@ -139,9 +181,9 @@ public final class MovePlanner {
       ClusterImage improved =
           completed(
               planned,
-              new ByteBalancer(start, planned, sizes, goal, unfinished, TOLERANCE).improve());
+              new ByteBalancer(start, planned, sizes, goal, unfinished, tolerance()).improve());
       planned = byCount(improved);
-      if (differences(improved, planned).stream().noneMatch(Balancer.Move::copies)) {
+      if (!copies(improved, planned)) {
         break;
       }
     }

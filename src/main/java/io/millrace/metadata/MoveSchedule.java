@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.RuleResult.Grant;
+import io.millrace.model.ByteRates;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -23,8 +24,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The controller's choice of the next replica moves. Without sizes, it takes those of {@link
- * Balancer} directly. With sizes, a move of that balancer is the occasion for a whole plan.
+ * The controller's choice of the next replica moves. Without sizes and traffic, it takes those of
+ * {@link Balancer} directly. With either, a move of that balancer is the occasion for a whole plan.
  *
  * <pre>
  * Idle --the count wants a copy--> Wanted --plan--> Following --all have begun--> Idle
@@ -48,6 +49,8 @@ public final class MoveSchedule {
   private final NodeSettings settings;
   private final Supplier<ClusterImage> latest;
   private final DiskReports reports = new DiskReports();
+  private final TrafficReports traffic = new TrafficReports();
+  private final BusyLeaders busyLeaders = new BusyLeaders();
   private State state = new Idle();
   private BalanceIntent intent = BalanceIntent.NONE;
 
@@ -92,13 +95,32 @@ public final class MoveSchedule {
 
   /** Takes a broker's report, unless it is of an earlier registration. */
   public void onReport(DiskReport report) {
+    onReport(report, Map.of());
+  }
+
+  /** The same, with the traffic of the broker's partitions since its last report. */
+  public void onReport(DiskReport report, Map<PartitionId, ByteRates> rates) {
     if (latest
         .get()
         .broker(report.nodeId())
         .filter(broker -> broker.incarnation() == report.incarnation())
         .isPresent()) {
       isDue |= reports.add(report);
+      traffic.add(report.nodeId(), rates, nowNanos);
+      if (movesBusyLeaders()) {
+        isDue |=
+            busyLeaders.onTraffic(
+                traffic.latest(ReplicaPlacement.candidates(latest.get())), nowNanos);
+      }
     }
+  }
+
+  private boolean movesBusyLeaders() {
+    return isEnabled() && settings.get(ControllerSettings.AUTO_LEADER_REBALANCE_ENABLE);
+  }
+
+  private DiskSizes sizes(ClusterImage image) {
+    return reports.sizes(image, new PartitionRates(traffic.averages(nowNanos)));
   }
 
   /** The running brokers whose report has yet to arrive, and is not overdue. */
@@ -111,9 +133,9 @@ public final class MoveSchedule {
     return reports.overdue();
   }
 
-  /** Whether plans consider bytes. */
-  public boolean balancesBytes() {
-    return reports.sizes(latest.get()).balancesBytes();
+  /** Whether plans consider bytes or traffic. */
+  public boolean needsPlans() {
+    return sizes(latest.get()).needsPlans();
   }
 
   List<NodeId> toAvoid(List<NodeId> candidates) {
@@ -122,6 +144,8 @@ public final class MoveSchedule {
 
   void onElected(BalanceIntent stored) {
     reports.clear();
+    traffic.clear();
+    busyLeaders.clear();
     waitingSinceNanos = OptionalLong.empty();
     cancel();
     intent = stored;
@@ -237,7 +261,7 @@ public final class MoveSchedule {
       List<Balancer.Move> queued) {
     return new MovePlanner(
         image,
-        reports.sizes(image),
+        sizes(image),
         goal,
         unfinished,
         queued,
@@ -248,7 +272,7 @@ public final class MoveSchedule {
   List<Balancer.Move> rebalanceByCount(ClusterImage image) {
     cancel();
     intent = BalanceIntent.REQUESTED.under(isEnabled());
-    return byCount(image, new DiskLoad(image, reports.sizes(image)));
+    return byCount(image, new DiskLoad(image, sizes(image)));
   }
 
   private List<Balancer.Move> byCount(ClusterImage image, DiskLoad disks) {
@@ -267,7 +291,7 @@ public final class MoveSchedule {
   /** The moves to begin now. */
   List<Balancer.Move> next(ClusterImage image) {
     followSetting();
-    DiskLoad disks = new DiskLoad(image, reports.sizes(image));
+    DiskLoad disks = new DiskLoad(image, sizes(image));
     if (!reports.awaited(image).isEmpty()) {
       isDue = true;
       return afterWaiting(image, disks);
@@ -282,7 +306,7 @@ public final class MoveSchedule {
     if (state instanceof Following following) {
       review(image, following);
     }
-    if (intent.isPending() && disks.sizes().balancesBytes() && needsPlan(image, disks.sizes())) {
+    if (intent.isPending() && disks.sizes().needsPlans() && needsPlan(image, disks.sizes())) {
       state = new Wanted(goal());
     }
     if (state instanceof Wanted) {
@@ -292,7 +316,7 @@ public final class MoveSchedule {
     int slots = freeSlots(image);
     if (state instanceof Following following) {
       return fromQueue(image, disks, following.queue(), slots);
-    } else if (!disks.sizes().balancesBytes()) {
+    } else if (!disks.sizes().needsPlans()) {
       return byCount(image, disks);
     }
     Blocked blocked = Blocked.at(image, disks.sizes());
@@ -307,8 +331,11 @@ public final class MoveSchedule {
       state = trial.hasRefused() && Balancer.copying(image) == 0 ? blocked : new Idle();
     }
     List<Balancer.Move> moves = Balancer.plan(image, disks, slots, Balancer.Goal.NECESSARY);
-    return moves.isEmpty() && isEnabled()
-        ? Balancer.planLeaders(image, disks, slots, List.of())
+    if (moves.isEmpty() && isEnabled()) {
+      moves = Balancer.planLeaders(image, disks, slots, List.of());
+    }
+    return moves.isEmpty() && movesBusyLeaders()
+        ? busyLeaders.next(image, disks.sizes(), nowNanos)
         : moves;
   }
 

@@ -3,7 +3,9 @@ package io.millrace.metadata;
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.control.DiskReport;
+import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -15,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The figures of a plan for operators: disk use, bytes to copy, and missing space. */
+/** The figures of a plan for operators: disk use, traffic, bytes to copy, and missing space. */
 final class PlanSummary {
   private final ClusterImage image;
   private final ClusterImage planned;
@@ -52,6 +54,19 @@ final class PlanSummary {
             .filter(broker -> !broker.fenced() || bytesToCopy.containsKey(broker.id()))
             .map(broker -> node(broker.id()))
             .toList());
+  }
+
+  List<PlannedTraffic> traffic() {
+    Map<NodeId, Long> now = sizes.rates().byLeader(image);
+    Map<NodeId, Long> later = sizes.rates().byLeader(planned);
+    return image.brokers().stream()
+        .filter(broker -> !broker.fenced())
+        .map(BrokerImage::id)
+        .map(
+            id ->
+                new PlannedTraffic(
+                    id.value(), now.getOrDefault(id, 0L), later.getOrDefault(id, 0L)))
+        .toList();
   }
 
   private int countMoves() {

@@ -25,7 +25,9 @@ public enum Feature {
   /** The coordinator of a queue hears of the workers that are no members. */
   NOTED_TAKES(16),
   /** A leader that is alive hands a partition over, once its successor has every record. */
-  HANDOVER(16);
+  HANDOVER(16),
+  /** The controller hears of each partition's traffic, and balances by it. */
+  TRAFFIC_BALANCING(16);
 
   /**
    * The lowest metadata version at which this release serves. A feature of this version or an

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.bus.request.LogsReply;
 import io.millrace.log.Disk;
 import io.millrace.log.directory.DataDirectory;
+import io.millrace.model.ByteRates;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -17,6 +18,8 @@ import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.verticle.controller.DiskReporter;
+import io.millrace.verticle.shard.PartitionCounts;
+import io.millrace.verticle.shard.TopicMeters;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Comparator;
@@ -29,7 +32,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The measurement of this node's volume and replicas for the controller.
+ * The measurement of this node's volume, replicas and traffic for the controller.
  *
  * <p>Threading: the metadata verticle's context, one measurement at a time. A worker reads the
  * volume.
@@ -42,13 +45,22 @@ final class DiskMeasurement implements DiskReporter.Source {
   private final DataDirectory directory;
   private final LogPositions logs;
   private final NodeSettings settings;
+  private final TopicMeters meters;
+  private PartitionCounts counted;
   private @Nullable String volume;
   private Map<PartitionId, Long> addedBytes = Map.of();
   private long measuredNanos;
   private double recentBytes;
   private double recentSeconds;
 
-  DiskMeasurement(Vertx vertx, DataDirectory directory, LogPositions logs, NodeSettings settings) {
+  DiskMeasurement(
+      Vertx vertx,
+      DataDirectory directory,
+      LogPositions logs,
+      NodeSettings settings,
+      TopicMeters meters) {
+    this.meters = meters;
+    this.counted = meters.partitions(TimeSource.SYSTEM.monotonicNanos());
     this.vertx = vertx;
     this.directory = directory;
     this.logs = logs;
@@ -67,6 +79,18 @@ final class DiskMeasurement implements DiskReporter.Source {
     }
     return logs.describe(List.copyOf(own.keySet()))
         .compose(reply -> vertx.executeBlocking(() -> report(self, own, reply), false));
+  }
+
+  /** The reads from a follower stay with it when the leader changes, so they are left out. */
+  @Override
+  public Map<PartitionId, ByteRates> traffic(ClusterImage image, BrokerImage self) {
+    PartitionCounts before = counted;
+    counted = meters.partitions(TimeSource.SYSTEM.monotonicNanos());
+    Map<PartitionId, ByteRates> rates = new HashMap<>(counted.ratesSince(before));
+    rates
+        .keySet()
+        .removeIf(id -> image.partition(id).filter(now -> now.isLedBy(self.id())).isEmpty());
+    return PartitionCounts.busiest(rates, DiskReport.MAX_REPLICAS);
   }
 
   private DiskReport report(

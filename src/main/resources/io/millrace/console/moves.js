@@ -7,7 +7,7 @@ import {UNKNOWN, bytes, count, duration, percent, plural} from './format.js';
  * @typedef {{nodeId: number, capacityBytes: string, sharesVolume: boolean, usedBytes: string, usedBytesAfter: string, replicas: number,
  *   replicasAfter: number, bytesToCopy: string, missingBytes: string, throttleBytesPerSecond: string}} PlannedNode
  * @typedef {{moves: number, blocked: number, bytesToCopy: string, secondsLeft: number, rateMeasured: boolean, throttledNode?: number,
- *   nodes: PlannedNode[]}} MovePlan
+ *   nodes: PlannedNode[], traffic?: {nodeId: number, bytesPerSecond: string, bytesPerSecondAfter: string}[]}} MovePlan
  */
 
 /** @type {(node: PlannedNode, used: string) => unknown} */
@@ -22,6 +22,12 @@ const COLUMNS = [
   ['To copy', 'num', (n) => bytes(n.bytesToCopy)],
 ];
 
+/** @type {(plan: MovePlan) => [string, string, (node: PlannedNode) => unknown]} */
+const trafficColumn = (plan) => ['Traffic/s', 'num p2', (n) => {
+  const traffic = plan.traffic?.find((t) => t.nodeId === n.nodeId);
+  return traffic ? `${bytes(traffic.bytesPerSecond)} → ${bytes(traffic.bytesPerSecondAfter)}` : UNKNOWN;
+}];
+
 /**
  * The figures of a plan.
  * @param {{plan: MovePlan}} props
@@ -34,7 +40,7 @@ export function Plan({plan}) {
     ${throttled && html`<p>The limit is the throttle of node ${throttled.nodeId}, ${bytes(throttled.throttleBytesPerSecond)}/s (<code>replication.throttle.bytes.per.sec</code>).</p>`}
     ${plan.moves > 0 && plan.nodes.filter((n) => Number(n.throttleBytesPerSecond) === 0).map((n) => html`<p class="note">Moves wait for node ${n.nodeId}, which is down or has not reported its disk use.</p>`)}
     ${plan.nodes.filter((n) => Number(n.missingBytes) > 0).map((n) => html`<p class="note">Not all replicas fit: node ${n.nodeId} needs ${bytes(n.missingBytes)} more disk space.</p>`)}
-    <${Table} rows=${plan.nodes} id=${(/** @type {PlannedNode} */ n) => n.nodeId} columns=${plan.moves > 0 ? COLUMNS : COLUMNS.slice(0, 2)} />
+    <${Table} rows=${plan.nodes} id=${(/** @type {PlannedNode} */ n) => n.nodeId} columns=${plan.moves > 0 ? [...COLUMNS, trafficColumn(plan)] : COLUMNS.slice(0, 2)} />
     <p class="soft">Unlike the list of nodes, this counts the trash as free. Moved replicas stay there until they expire or the space is needed.</p>
     ${plan.moves > 0 && plan.nodes.some((n) => n.sharesVolume) && html`<p class="soft">Nodes that share a volume are balanced by count.</p>`}`;
 }
@@ -51,7 +57,7 @@ function Rebalance({hasPlans, close}) {
     close();
   }, (/** @type {{moves?: number}} */ shown) => shown.moves);
   return html`<${Dialog} title="Rebalance the cluster" close=${close}><form class="stack" onSubmit=${submit}>
-    <p>This evens out disk use, replicas and leaders. It includes manually assigned topics.</p>
+    <p>This evens out disk use, traffic, replicas and leaders. It includes manually assigned topics.</p>
     ${hasPlans && plan && html`<${Plan} plan=${plan} />`}<${Failed} error=${error} />
     <p class="actions"><button class="main" disabled=${!plan}>Rebalance</button></p></form><//>`;
 }

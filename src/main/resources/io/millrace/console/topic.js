@@ -91,5 +91,7 @@ function Partitions({topic, query, again}) {
       ['End offset', 'num wide p2', (p) => count(p.endOffset)],
       ['Size', 'num p3', (p) => bytes(p.sizeBytes)],
       ['Records/s', 'num p2', (p) => rates ? short(rates[p.partition]) : ' '],
+      ['Bytes in/s', 'num p3', (p) => bytes(p.bytesInPerSecond)],
+      ['Bytes out/s', 'num p3', (p) => bytes(p.bytesOutPerSecond)],
     ]} />`;
 }

@@ -1650,6 +1650,16 @@ paths:
                         missingBytes: {$ref: '#/components/schemas/Long'}
                         bytesPerSecond: {$ref: '#/components/schemas/Long'}
                         throttleBytesPerSecond: {$ref: '#/components/schemas/Long'}
+                  traffic:
+                    type: array
+                    description: The writes and reads of the partitions that each node leads, averaged over the last minutes.
+                    items:
+                      type: object
+                      required: [nodeId, bytesPerSecond, bytesPerSecondAfter]
+                      properties:
+                        nodeId: {type: integer}
+                        bytesPerSecond: {$ref: '#/components/schemas/Long'}
+                        bytesPerSecondAfter: {$ref: '#/components/schemas/Long'}
         '403':
           $ref: '#/components/responses/Failure'
           description: POLICY_VIOLATION on a single node.
@@ -2603,6 +2613,8 @@ components:
         endOffset: {$ref: '#/components/schemas/Long', description: The high watermark.}
         lastStableOffset: {$ref: '#/components/schemas/Long', description: The end offset for read_committed consumers.}
         sizeBytes: {$ref: '#/components/schemas/Long'}
+        bytesInPerSecond: {type: number, description: Written in the last seconds.}
+        bytesOutPerSecond: {type: number, description: Read in the last seconds.}
         blockingTransaction: {$ref: '#/components/schemas/BlockingTransaction'}
         error: {$ref: '#/components/schemas/PartitionError'}
     PartitionError:

@@ -11,6 +11,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ final class MovePlanIT {
                 "/v1/topics/t/records",
                 JsonArray.of(JsonObject.of("partition", i % 2, "value", "x".repeat(500_000))));
       }
+      requireTrafficShown(nodes, address);
       int staying = nodes.http(2).get("/v1/cluster").getInteger("controller");
       String leaving = String.valueOf(3 - staying);
       Await.until(
@@ -43,7 +45,8 @@ final class MovePlanIT {
           .contains(
               "partitions that would move: 1, bytes to copy: 5,00", "nodes [1, 2] share a volume");
       assertThat(cluster(address, "rebalance", "--dry-run"))
-          .startsWith("partitions that would move: 0");
+          .startsWith("partitions that would move: 0")
+          .containsPattern("TRAFFIC AFTER\n.* [\\d,]+ +[\\d,]+\n");
       assertThat(cluster(address, "moves").strip()).isEqualTo("no partition moves");
 
       // when
@@ -65,8 +68,36 @@ final class MovePlanIT {
     }
   }
 
+  /** Partition 0 of another topic is written, and partition 1 is quiet. */
+  private static void requireTrafficShown(TestNodes nodes, String address) throws IOException {
+    nodes.http(2).post("/v1/topics/busy", "{\"partitions\":2,\"replicationFactor\":1}");
+    Await.until(
+        () -> {
+          nodes
+              .http(2)
+              .post(
+                  "/v1/topics/busy/records",
+                  JsonArray.of(JsonObject.of("partition", 0, "value", "x".repeat(1_000))));
+          List<JsonObject> partitions =
+              Http.objects(nodes.http(1).get("/v1/topics/busy"), "partitions");
+          String table = run(address, "topic describe busy");
+          String ofNodes = cluster(address, "nodes");
+          Await.require(partitions.get(0).getDouble("bytesInPerSecond") > 0, partitions.toString());
+          Await.require(
+              table.matches("(?s).*BYTES OUT/S\n[^\n]* [1-9]\\d* +0\n[^\n]* 0 +0\n"), table);
+          Await.require(ofNodes.matches("(?s).*} +[1-9]\\d* +\\d+\n.*"), ofNodes);
+          assertThat(partitions.get(1).getDouble("bytesInPerSecond")).isZero();
+          return table;
+        });
+    run(address, "topic delete busy --yes");
+  }
+
   private static String cluster(String address, String... words) {
-    String[] all = ("cluster " + String.join(" ", words) + " -b " + address).split(" ", -1);
+    return run(address, "cluster " + String.join(" ", words));
+  }
+
+  private static String run(String address, String command) {
+    String[] all = (command + " -b " + address).split(" ", -1);
     return new String(TerminalRun.result(all).succeeded(), StandardCharsets.UTF_8);
   }
 }

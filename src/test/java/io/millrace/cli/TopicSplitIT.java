@@ -620,7 +620,8 @@ process.exit(0);
 
     // then
     assertThat(broker.done("topic", "describe", "shown"))
-        .containsPattern("RECORDS +STABLE +PARENT +BOUNDARY\n.* - +-\n.* 0 +16\n");
+        .containsPattern(
+            "RECORDS +STABLE +PARENT +BOUNDARY +BYTES IN/S.*\n.* - +- .*\n.* 0 +16 +\\d+ +\\d+\n");
     assertThat(broker.done("topic", "describe", "shown", "--output", "json"))
         .containsOnlyOnce("\"parent\":0,\"boundary\":16");
     assertThat(broker.web().get("/v1/topics/shown").encode())

@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.ByteRates;
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -34,6 +35,7 @@ final class DiskCluster {
 
   final RulesFixture rules;
   final Map<PartitionId, Long> sizes = new HashMap<>();
+  final Map<PartitionId, ByteRates> rates = new HashMap<>();
   final Map<Integer, Long> capacities = new TreeMap<>();
   final Map<Integer, Long> otherBytes = new HashMap<>();
   final Set<Integer> silent = new HashSet<>();
@@ -94,7 +96,7 @@ final class DiskCluster {
 
   int rebalance() {
     report();
-    if (!schedule.balancesBytes()) {
+    if (!schedule.needsPlans()) {
       return rules.decide(BrokerDecisions::rebalance);
     }
     MovePlanner.Result plan = plan(MovePlan.Action.REBALANCE, Optional.empty());
@@ -105,7 +107,7 @@ final class DiskCluster {
     return plan(action, MovingCluster.nodes(node).stream().findFirst()).summary();
   }
 
-  private MovePlanner.Result plan(MovePlan.Action action, Optional<NodeId> node) {
+  MovePlanner.Result plan(MovePlan.Action action, Optional<NodeId> node) {
     report();
     return schedule.preview(new ControllerCommand.PlanMoves(action, node)).plan();
   }
@@ -220,6 +222,16 @@ final class DiskCluster {
                               id,
                               new DiskReport.Replica(sizes.get(id) / (isInSync ? 1 : 4), isInSync));
                     }));
+    Map<Integer, Map<PartitionId, ByteRates>> led = new HashMap<>();
+    rates.forEach(
+        (id, rate) ->
+            image()
+                .partition(id)
+                .flatMap(PartitionImage::leader)
+                .ifPresent(
+                    leader ->
+                        led.computeIfAbsent(leader.value(), first -> new HashMap<>())
+                            .put(id, rate)));
     capacities.forEach(
         (node, capacityBytes) -> {
           long logBytes =
@@ -237,7 +249,8 @@ final class DiskCluster {
                     logBytes + otherBytes.getOrDefault(node, 0L),
                     replicas.get(node),
                     50_000_000,
-                    0));
+                    0),
+                led.getOrDefault(node, Map.of()));
           }
         });
   }
@@ -285,6 +298,18 @@ final class DiskCluster {
             .mapToDouble(node -> percent(node.value()))
             .summaryStatistics();
     return all.getMax() - all.getMin();
+  }
+
+  /** The bytes per second of the partitions that each node leads. */
+  Map<Integer, Long> traffic() {
+    Map<Integer, Long> sums = new TreeMap<>();
+    forEach(
+        (id, partition) ->
+            sums.merge(
+                partition.leader().orElseThrow().value(),
+                rates.getOrDefault(id, ByteRates.NONE).bytesPerSecond(),
+                Long::sum));
+    return sums;
   }
 
   int replicas(int node) {

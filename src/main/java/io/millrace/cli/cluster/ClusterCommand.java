@@ -7,6 +7,7 @@ import io.millrace.cli.common.Escapes;
 import io.millrace.cli.common.ExitCode;
 import io.millrace.cli.common.OutputOption;
 import io.millrace.cli.common.Table;
+import io.millrace.cli.common.TrafficColumns;
 import io.millrace.cli.node.ClusterRecoverCommand;
 import io.millrace.cli.restore.ClaimStoreCommand;
 import io.millrace.cli.restore.ClusterBackupCommand;
@@ -14,6 +15,7 @@ import io.millrace.cli.restore.RestoreCommand;
 import io.millrace.client.Admin;
 import io.millrace.client.ClusterDetails;
 import io.millrace.client.ClusterDetails.NodeDetails;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.access.Acl;
 import io.vertx.core.json.JsonArray;
@@ -116,10 +118,12 @@ public final class ClusterCommand extends CommandGroup {
     ClusterHealth health = ClusterHealth.ask(client, false);
     health.warning().ifPresent(err()::println);
     ClusterDetails cluster = health.cluster();
+    TrafficColumns traffic =
+        new TrafficColumns(AdminSession.ask(client, admin -> admin.cluster().nodeTraffic()));
     if (output.isJson()) {
-      print(json(cluster).getJsonArray("nodes").encode());
+      print(traffic.addTo(json(cluster).getJsonArray("nodes"), "nodeId").encode());
     } else {
-      table(cluster).lines().forEach(this::print);
+      table(cluster, traffic).lines().forEach(this::print);
     }
   }
 
@@ -152,8 +156,13 @@ public final class ClusterCommand extends CommandGroup {
         print(
             "node " + node + (dryRun ? " would be" : " is being") + " drained",
             AdminSession.await(session.admin().cluster().drain(node, dryRun)));
+        List<PlannedTraffic> traffic =
+            dryRun
+                ? MovePlanText.ifKnown(session.admin().cluster().planDrainTraffic(node))
+                    .orElse(List.of())
+                : List.of();
         MovePlanText.ifKnown(session.admin().cluster().planDrain(node))
-            .map(plan -> dryRun ? MovePlanText.preview(plan) : MovePlanText.warnings(plan))
+            .map(plan -> dryRun ? MovePlanText.preview(plan, traffic) : MovePlanText.warnings(plan))
             .ifPresent(lines -> lines.forEach(this::print));
         ConnectedClients.ask(session.admin()).beforeStop(node).ifPresent(this::print);
       }
@@ -180,18 +189,23 @@ public final class ClusterCommand extends CommandGroup {
 
   @Command(
       name = "rebalance",
-      description = "Balance disk use, replicas and leaders across the nodes.",
+      description = "Balance disk use, traffic, replicas and leaders across the nodes.",
       sortOptions = false)
   void rebalance(
       @Mixin ClientOptions client,
       @Option(
               names = "--dry-run",
-              description = "Show each node's disk use before and after, without making changes.")
+              description =
+                  "Show each node's disk use and traffic before and after, without making changes.")
           boolean dryRun)
       throws InterruptedException {
     if (dryRun) {
-      MovePlanText.preview(AdminSession.ask(client, admin -> admin.cluster().planRebalance()))
-          .forEach(this::print);
+      try (AdminSession session = new AdminSession(client)) {
+        MovePlanText.preview(
+                AdminSession.await(session.admin().cluster().planRebalance()),
+                AdminSession.await(session.admin().cluster().planRebalanceTraffic()))
+            .forEach(this::print);
+      }
     } else {
       print("partitions that move: " + AdminSession.ask(client, Admin::rebalanceCluster));
     }
@@ -287,9 +301,19 @@ public final class ClusterCommand extends CommandGroup {
     return lines;
   }
 
-  private static Table table(ClusterDetails cluster) {
+  private static Table table(ClusterDetails cluster, TrafficColumns traffic) {
     Table table =
-        new Table("NODE", "STATE", "ROLE", "RACK", "LEADS", "REPLICAS", "OUT OF SYNC", "ADDRESSES");
+        new Table(
+            "NODE",
+            "STATE",
+            "ROLE",
+            "RACK",
+            "LEADS",
+            "REPLICAS",
+            "OUT OF SYNC",
+            "ADDRESSES",
+            TrafficColumns.IN,
+            TrafficColumns.OUT);
     for (NodeDetails node : cluster.nodes()) {
       table.row(
           node.nodeId(),
@@ -299,7 +323,9 @@ public final class ClusterCommand extends CommandGroup {
           node.leads(),
           node.replicas(),
           node.outOfSync(),
-          node.endpoints().isEmpty() ? "-" : new TreeMap<>(node.endpoints()));
+          node.endpoints().isEmpty() ? "-" : new TreeMap<>(node.endpoints()),
+          traffic.in(node.nodeId()),
+          traffic.out(node.nodeId()));
     }
     return table;
   }

@@ -4,6 +4,7 @@ import io.millrace.cli.common.AdminSession;
 import io.millrace.cli.common.Table;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.MovePlan;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ReplicationSettings;
 import io.vertx.core.Future;
@@ -31,7 +32,7 @@ final class MovePlanText {
   private MovePlanText() {}
 
   /** Waits for a plan that only adds to a command's output; empty if the cluster has none. */
-  static Optional<MovePlan> ifKnown(Future<MovePlan> plan) throws InterruptedException {
+  static <T> Optional<T> ifKnown(Future<T> plan) throws InterruptedException {
     try {
       return Optional.of(AdminSession.await(plan));
     } catch (StreamException e) {
@@ -47,7 +48,7 @@ final class MovePlanText {
   }
 
   /** The lines of a dry run. */
-  static List<String> preview(MovePlan plan) {
+  static List<String> preview(MovePlan plan, List<PlannedTraffic> traffic) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "partitions that would move: %s, bytes to copy: %s"
@@ -60,9 +61,13 @@ final class MovePlanText {
             "DISK AFTER",
             "REPLICAS NOW",
             "REPLICAS AFTER",
-            "BYTES TO COPY");
+            "BYTES TO COPY",
+            "TRAFFIC NOW",
+            "TRAFFIC AFTER");
     for (MovePlan.Node node : plan.nodes()) {
       boolean isKnown = node.capacityBytes() > 0;
+      Optional<PlannedTraffic> led =
+          traffic.stream().filter(each -> each.nodeId() == node.nodeId()).findAny();
       table.row(
           node.nodeId(),
           isKnown ? number(node.capacityBytes()) : "-",
@@ -70,7 +75,9 @@ final class MovePlanText {
           isKnown ? node.percent(node.usedBytesAfter()) + "%" : "-",
           node.replicas(),
           node.replicasAfter(),
-          number(node.bytesToCopy()));
+          number(node.bytesToCopy()),
+          number(led.map(PlannedTraffic::bytesPerSecond).orElse(-1L)),
+          number(led.map(PlannedTraffic::bytesPerSecondAfter).orElse(-1L)));
     }
     table.lines().forEach(lines::add);
     lines.addAll(time("time", plan));

@@ -10,6 +10,7 @@ import io.millrace.cli.common.Terminal;
 import io.millrace.cli.common.TopicNames;
 import io.millrace.cli.common.TopicReport;
 import io.millrace.cli.common.TopicReport.PartitionReport;
+import io.millrace.cli.common.TrafficColumns;
 import io.millrace.cli.link.LinkText;
 import io.millrace.cli.records.ConsumeCommand;
 import io.millrace.cli.records.ProduceCommand;
@@ -192,8 +193,13 @@ public final class TopicCommand extends CommandGroup {
               ? Optional.of(AdminSession.await(session.admin().keyHistoryStatus(details.name())))
               : Optional.empty();
       List<ChildPartition> children = session.children(new TopicName(details.name()));
+      TrafficColumns traffic =
+          new TrafficColumns(
+              AdminSession.await(
+                  session.admin().cluster().partitionTraffic(new TopicName(details.name()))));
       if (output.isJson()) {
         JsonObject json = report.json(children);
+        traffic.addTo(json.getJsonArray("partitions"), "partition");
         origin.ifPresent(of -> json.put("mirror", of.toJson()));
         index.ifPresent(
             of ->
@@ -233,7 +239,7 @@ public final class TopicCommand extends CommandGroup {
       if (lacking > 0) {
         print("under-replicated: " + counted((int) lacking));
       }
-      printPartitions(report, children);
+      printPartitions(report, children, traffic);
       explainCount(List.of(report));
     }
   }
@@ -248,8 +254,9 @@ public final class TopicCommand extends CommandGroup {
     }
   }
 
-  /** Only a split topic has the last two columns. */
-  private void printPartitions(TopicReport report, List<ChildPartition> children) {
+  /** Only a split topic has the columns PARENT and BOUNDARY. */
+  private void printPartitions(
+      TopicReport report, List<ChildPartition> children, TrafficColumns traffic) {
     String[] columns = {
       "PARTITION",
       "LEADER",
@@ -266,7 +273,7 @@ public final class TopicCommand extends CommandGroup {
     int shown = columns.length - (children.isEmpty() ? 2 : 0);
     Map<Integer, ChildPartition> byNumber = new HashMap<>();
     children.forEach(child -> byNumber.put(child.partition(), child));
-    Table table = new Table(Arrays.copyOf(columns, shown));
+    Table table = new Table(ending(columns, shown, TrafficColumns.IN, TrafficColumns.OUT));
     for (PartitionReport partition : report.partitions()) {
       PartitionDetails p = partition.details();
       ChildPartition child = byNumber.get(p.partition());
@@ -283,7 +290,7 @@ public final class TopicCommand extends CommandGroup {
         child == null ? "-" : child.parent(),
         child == null ? "-" : child.boundary()
       };
-      table.row(Arrays.copyOf(cells, shown));
+      table.row(ending(cells, shown, traffic.in(p.partition()), traffic.out(p.partition())));
     }
     table.lines().forEach(this::print);
     for (PartitionReport partition : report.partitions()) {
@@ -291,6 +298,14 @@ public final class TopicCommand extends CommandGroup {
         print(partition.waiting(partition.blocking()));
       }
     }
+  }
+
+  /** So many of these cells, and two more. */
+  private static <T> T[] ending(T[] cells, int shown, T lastButOne, T last) {
+    T[] row = Arrays.copyOf(cells, shown + 2);
+    row[shown] = lastButOne;
+    row[shown + 1] = last;
+    return row;
   }
 
   @Command(

@@ -15,6 +15,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.LossReport;
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -137,6 +138,15 @@ public final class ControllerAccess implements CommandClient {
         .metadata()
         .execute(new ControllerCommand.PlanMoves(action, node))
         .map(ControllerResult.MovesPlanned::plan);
+  }
+
+  /** Asks for the effect of the same moves on traffic. */
+  public Future<List<PlannedTraffic>> planTraffic(MovePlan.Action action, Optional<NodeId> node) {
+    access.require(DESCRIBE);
+    return control
+        .metadata()
+        .execute(new ControllerCommand.PlanTraffic(action, node))
+        .map(ControllerResult.TrafficPlanned::nodes);
   }
 
   /**

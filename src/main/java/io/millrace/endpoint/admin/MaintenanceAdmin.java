@@ -10,9 +10,11 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
@@ -80,6 +82,18 @@ public final class MaintenanceAdmin {
    * @param node the node of a drain
    */
   public Future<MovePlan> plan(String action, Optional<NodeId> node) {
+    return access.controller().planMoves(checked(action, node), node);
+  }
+
+  /** The nodes' traffic before and after those moves; empty until every node can report it. */
+  public Future<List<PlannedTraffic>> planTraffic(String action, Optional<NodeId> node) {
+    MovePlan.Action parsed = checked(action, node);
+    return services.image().supports(Feature.TRAFFIC_BALANCING)
+        ? access.controller().planTraffic(parsed, node)
+        : Future.succeededFuture(List.of());
+  }
+
+  private MovePlan.Action checked(String action, Optional<NodeId> node) {
     access.require(Operation.DESCRIBE);
     MovePlan.Action parsed = MovePlan.Action.parse(action);
     if (node.isPresent() != (parsed == MovePlan.Action.DRAIN)) {
@@ -87,7 +101,7 @@ public final class MaintenanceAdmin {
           ErrorCode.INVALID_REQUEST, "the action drain needs a node, and the others take none");
     }
     requireLease();
-    return access.controller().planMoves(parsed, node);
+    return parsed;
   }
 
   /**

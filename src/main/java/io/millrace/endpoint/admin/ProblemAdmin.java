@@ -1,5 +1,7 @@
 package io.millrace.endpoint.admin;
 
+import io.millrace.diagnosis.BusyNodes;
+import io.millrace.bus.report.RateReport;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 import static io.millrace.model.access.ResourceType.GROUP;
@@ -243,6 +245,7 @@ public final class ProblemAdmin {
 
   private Future<List<Entry>> notes(String about) {
     Future<List<Problem>> ofSettings = settingNotes(about);
+    Future<List<Problem>> ofTraffic = trafficNotes(about);
     Future<Optional<MovePlan>> plan =
         about.isEmpty() || about.startsWith("node ") || PendingMoves.exist(services.image())
             ? new MaintenanceAdmin(services, access).planIfKnown(MovePlan.Action.CURRENT)
@@ -251,13 +254,13 @@ public final class ProblemAdmin {
         plan.compose(
             known -> known.map(this::diskNotes).orElseGet(() -> Future.succeededFuture(List.of())));
     return MaintenanceAdmin.pending(services, () -> plan)
-        .compose(moves -> Future.all(ofDisks, ofSettings).map(moves))
+        .compose(moves -> Future.all(ofDisks, ofSettings, ofTraffic).map(moves))
         .map(
             moves ->
                 Stream.concat(
                         Stream.of(
                                 ofDisks.result(),
-                                ofSettings.result(),
+                                ofSettings.result(), ofTraffic.result(),
                                 DefaultRetentionNotes.ofTables(
                                     services.image(), services.settings()))
                             .flatMap(List::stream)
@@ -278,6 +281,19 @@ public final class ProblemAdmin {
               Map<NodeId, Map<String, String>> given = new LinkedHashMap<>();
               starts.byNode().forEach((node, start) -> given.put(node, start.given()));
               return DifferingSettings.of(services.image(), given);
+            });
+  }
+
+  private Future<List<Problem>> trafficNotes(String about) {
+    if (services.image().brokers().size() < 2 || !(about.isEmpty() || about.startsWith("node "))) {
+      return Future.succeededFuture(List.of());
+    }
+    return RateReport.ofNodes(services.clients().reports())
+        .map(
+            rates -> {
+              Map<NodeId, BusyNodes.Load> loads = new LinkedHashMap<>();
+              rates.byNode().forEach((node, report) -> loads.put(node, new BusyNodes.Load(report.total(), report.partitions())));
+              return BusyNodes.of(services.image(), loads);
             });
   }
 

@@ -20,8 +20,10 @@ import io.millrace.endpoint.admin.ClusterAdmin;
 import io.millrace.endpoint.admin.MaintenanceAdmin;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.MovePlan;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.image.BrokerImage;
@@ -34,6 +36,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -126,11 +129,27 @@ final class ClusterRoutes implements HttpRoutes {
   private void plan(RoutingContext context, ClientAccess access) {
     Optional<NodeId> node =
         Optional.ofNullable(context.request().getParam("node")).map(ClusterRoutes::parseNode);
+    String action = context.request().getParam("action", "current");
+    MaintenanceAdmin maintenance = new MaintenanceAdmin(admin, access);
+    Future<MovePlan> plan = maintenance.plan(action, node);
+    Future<List<PlannedTraffic>> traffic = maintenance.planTraffic(action, node);
     JsonReply.answer(
         context,
-        new MaintenanceAdmin(admin, access)
-            .plan(context.request().getParam("action", "current"), node)
-            .map(plan -> new JsonObject(plan.fields(JsonReply::number))));
+        Future.all(plan, traffic)
+            .map(
+                both ->
+                    new JsonObject(plan.result().fields(JsonReply::number))
+                        .put(
+                            "traffic",
+                            new JsonArray(
+                                traffic.result().stream().map(ClusterRoutes::toJson).toList()))));
+  }
+
+  private static JsonObject toJson(PlannedTraffic node) {
+    return new JsonObject()
+        .put("nodeId", node.nodeId())
+        .put("bytesPerSecond", JsonReply.number(node.bytesPerSecond()))
+        .put("bytesPerSecondAfter", JsonReply.number(node.bytesPerSecondAfter()));
   }
 
   private void canStop(RoutingContext context, ClientAccess access) {

@@ -11,6 +11,7 @@ import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.model.ByteRates;
 import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
@@ -101,10 +102,12 @@ final class TopicDescriptions {
         partitions.describeLogs(
             entries.stream().map(OffsetsRequest.Entry::partition).toList(), deadlineNanos);
     Future<JsonObject> row = listing.row(topic, access);
-    return Future.all(offsets, waiting, logs, row)
+    Future<List<ByteRates>> rates = listing.rates(topic);
+    return Future.all(offsets, waiting, logs, row, rates)
         .map(
             known -> {
-              JsonArray described = partitions(topic, offsets.result(), logs.result());
+              JsonArray described =
+                  partitions(topic, offsets.result(), logs.result(), rates.result());
               waiting
                   .result()
                   .forEach(
@@ -158,7 +161,8 @@ final class TopicDescriptions {
     }
   }
 
-  private static JsonArray partitions(TopicImage topic, OffsetsReply offsets, LogsReply logs) {
+  private static JsonArray partitions(
+      TopicImage topic, OffsetsReply offsets, LogsReply logs, List<ByteRates> rates) {
     JsonArray described = new JsonArray();
     for (int i = 0; i < topic.partitions().size(); i++) {
       JsonObject partition = partition(topic.partitions().get(i), offsets.results().get(i));
@@ -166,7 +170,10 @@ final class TopicDescriptions {
       if (log.error() == ErrorCode.NONE) {
         partition.put("sizeBytes", JsonReply.number(log.log().sizeBytes()));
       }
-      described.add(partition);
+      described.add(
+          partition
+              .put("bytesInPerSecond", (double) rates.get(i).bytesInPerSecond())
+              .put("bytesOutPerSecond", (double) rates.get(i).bytesOutPerSecond()));
     }
     for (ChildPartition child : topic.splits().children()) {
       described

@@ -5,10 +5,12 @@ import static io.millrace.model.access.Operation.DESCRIBE_CONFIGS;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.NodeReportClient;
+import io.millrace.bus.report.RateReport;
 import io.millrace.bus.report.Reports;
 import io.millrace.bus.report.TopicReport;
 import io.millrace.bus.report.Traffic;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.model.ByteRates;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
@@ -124,6 +126,11 @@ final class TopicListing {
   Future<JsonObject> row(TopicImage topic, ClientAccess access) {
     return TopicReport.ask(reports, topic.name().value())
         .map(all -> json(Row.of(topic, all), access));
+  }
+
+  /** The traffic of a topic's partitions, from 0. */
+  Future<List<ByteRates>> rates(TopicImage topic) {
+    return RateReport.ofPartitions(reports, topic);
   }
 
   /** The registry's topic of schemas counts too, since only the server may change it. */

@@ -1,5 +1,6 @@
 package io.millrace.model.control;
 
+import io.millrace.model.ByteRates;
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -235,6 +236,22 @@ public sealed interface ControllerCommand<R extends ControllerResult> {
 
   /** A broker's periodic report of its disk use. */
   record ReportDisk(DiskReport report) implements ControllerCommand<Done> {}
+
+  /**
+   * The {@link ReportDisk} of a broker that has traffic.
+   *
+   * @param rates since its last report, of at most {@link DiskReport#MAX_REPLICAS} partitions
+   */
+  record ReportTraffic(DiskReport report, Map<PartitionId, ByteRates> rates)
+      implements ControllerCommand<Done> {
+    public ReportTraffic {
+      rates = Map.copyOf(rates);
+    }
+  }
+
+  /** The question about the traffic before and after the moves of a {@link PlanMoves}. */
+  record PlanTraffic(MovePlan.Action action, Optional<NodeId> node)
+      implements ControllerCommand<ControllerResult.TrafficPlanned> {}
 
   /**
    * A question about planned moves, which changes nothing.

@@ -2,6 +2,7 @@ package io.millrace.model.control;
 
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.image.TopicImage;
 import java.util.List;
 
@@ -46,4 +47,10 @@ public sealed interface ControllerResult {
   record Done(int count, long imageVersion) implements ControllerResult {}
 
   record MovesPlanned(MovePlan plan) implements ControllerResult {}
+
+  record TrafficPlanned(List<PlannedTraffic> nodes) implements ControllerResult {
+    public TrafficPlanned {
+      nodes = List.copyOf(nodes);
+    }
+  }
 }

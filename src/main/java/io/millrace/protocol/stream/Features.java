@@ -132,6 +132,9 @@ public final class Features {
   /** The server restores from the trash too, and to a time. */
   public static final String RESTORE_RECORDS = "restoreRecords";
 
+  /** The server knows describeTraffic and planTraffic. */
+  public static final String TRAFFIC = "traffic";
+
   /** The server knows planMoves. */
   public static final String MOVE_PLANS = "movePlans";
 

@@ -63,6 +63,7 @@ import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
 import io.millrace.protocol.stream.message.DescribeSplits;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
+import io.millrace.protocol.stream.message.DescribeTraffic;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.Erase;
@@ -135,6 +136,7 @@ import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.PlaceRecords;
 import io.millrace.protocol.stream.message.PlacementChanged;
 import io.millrace.protocol.stream.message.PlanMoves;
+import io.millrace.protocol.stream.message.PlanTraffic;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
 import io.millrace.protocol.stream.message.PresenceLost;
@@ -209,6 +211,8 @@ import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.protocol.stream.message.TicketIssued;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicLoadsDescribed;
+import io.millrace.protocol.stream.message.TrafficDescribed;
+import io.millrace.protocol.stream.message.TrafficPlanned;
 import io.millrace.protocol.stream.message.TransactionProduced;
 import io.millrace.protocol.stream.message.TrashListed;
 import io.millrace.protocol.stream.message.UndoChecked;
@@ -366,6 +370,10 @@ public enum MessageType {
   MOVES_DESCRIBED(MovesDescribed.class, 0x037d3584cf2f12a2L),
   PLAN_MOVES(PlanMoves.class, 0x6d50ae24379d231bL),
   MOVES_PLANNED(MovesPlanned.class, 0x53e303994d96bc82L),
+  PLAN_TRAFFIC(PlanTraffic.class, 0xa60e1b2a104f77bbL),
+  TRAFFIC_PLANNED(TrafficPlanned.class, 0x29ff692fc9184251L),
+  DESCRIBE_TRAFFIC(DescribeTraffic.class, 0x936bc41d8c270ea9L),
+  TRAFFIC_DESCRIBED(TrafficDescribed.class, 0xf27aa0be5350499dL),
   CHECK_NODE_STOP(CheckNodeStop.class, 0x0394a774ccae6833L),
   NODE_STOP_CHECKED(NodeStopChecked.class, 0x2494c771893b8db9L),
   REQUEST_BACKUP(RequestBackup.class, 0x5e5bbae7e26220d5L),

@@ -33,6 +33,7 @@ import io.millrace.protocol.stream.message.PartitionLoss;
 import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.PlannedNode;
+import io.millrace.protocol.stream.message.PlannedTrafficEntry;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.ProblemDescription;
 import io.millrace.protocol.stream.message.ProblemEvidence;
@@ -58,6 +59,7 @@ import io.millrace.protocol.stream.message.TopicLoadEntry;
 import io.millrace.protocol.stream.message.TopicPreview;
 import io.millrace.protocol.stream.message.TopicProduced;
 import io.millrace.protocol.stream.message.TopicRecords;
+import io.millrace.protocol.stream.message.TrafficEntry;
 import io.millrace.protocol.stream.message.TrashedRecords;
 import io.millrace.protocol.stream.message.UserEntry;
 import io.millrace.protocol.stream.message.VerifierEntry;
@@ -91,6 +93,8 @@ final class NestedRecords {
               ListedOffset::new,
               MoveDescription::new,
               PlannedNode::new,
+              PlannedTrafficEntry::new,
+              TrafficEntry::new,
               ListedNode::new,
               CountedClients::new,
               NodeDescription::new,

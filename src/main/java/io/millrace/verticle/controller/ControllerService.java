@@ -4,7 +4,9 @@ import io.millrace.metadata.BrokerSupervisor;
 import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
 import io.millrace.metadata.Decision;
+import io.millrace.model.ByteRates;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ControllerCommand;
@@ -41,6 +43,7 @@ import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.ControllerResult.Done;
 import io.millrace.model.control.ControllerResult.ProducerIdsAllocated;
 import io.millrace.model.control.ControllerResult.TopicChanged;
+import io.millrace.model.control.DiskReport;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.Disconnects.Disconnect;
@@ -130,11 +133,7 @@ final class ControllerService {
     on(ForgetBroker.class, ask -> done(c -> c.brokers().forget(ask.nodeId())));
     on(AlterBrokerSettings.class, this::alterBrokerSettings);
     on(Rebalance.class, ask -> planning.rebalance().map(count -> new Done(count, version())));
-    on(ControllerCommand.ReportDisk.class, this::reportDisk);
-    on(
-        ControllerCommand.PlanMoves.class,
-        ask ->
-            planning.preview(ask).map(plan -> new ControllerResult.MovesPlanned(plan.summary())));
+    addPlanHandlers();
 
     on(AcceptLoss.class, ask -> partitions(c -> c.brokers().acceptLoss(ask)));
     on(AlterPartition.class, this::alterPartition);
@@ -174,6 +173,21 @@ final class ControllerService {
     on(AwaitStore.class, ask -> counted(Controller::awaitStore));
     on(PromoteLink.class, ask -> counted(c -> c.promoteLink(ask)));
     on(ChangeLink.class, this::changeLink);
+  }
+
+  private void addPlanHandlers() {
+    on(ControllerCommand.ReportDisk.class, ask -> report(ask.report(), Map.of()));
+    on(ControllerCommand.ReportTraffic.class, ask -> report(ask.report(), ask.rates()));
+    on(
+        ControllerCommand.PlanMoves.class,
+        ask ->
+            planning.preview(ask).map(plan -> new ControllerResult.MovesPlanned(plan.summary())));
+    on(
+        ControllerCommand.PlanTraffic.class,
+        ask ->
+            planning
+                .preview(new ControllerCommand.PlanMoves(ask.action(), ask.node()))
+                .map(plan -> new ControllerResult.TrafficPlanned(plan.traffic())));
   }
 
   private <R extends ControllerResult, C extends ControllerCommand<R>> void on(
@@ -235,8 +249,8 @@ final class ControllerService {
         .map(results -> new ControllerResult.PartitionsDone(results, version()));
   }
 
-  private Future<Done> reportDisk(ControllerCommand.ReportDisk ask) {
-    planning.onReport(ask.report());
+  private Future<Done> report(DiskReport report, Map<PartitionId, ByteRates> rates) {
+    planning.onReport(report, rates);
     return Future.succeededFuture(new Done(0, 0));
   }
 

@@ -1,14 +1,19 @@
 package io.millrace.verticle.controller;
 
 import io.millrace.bus.LatestImage;
+import io.millrace.model.ByteRates;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.DiskReport;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,11 +41,13 @@ public final class DiskReporter {
   private long intervalNanos;
   private boolean isSending;
 
-  /** The measurement of a broker's disk. */
-  @FunctionalInterface
+  /** The measurement of a broker's disk and traffic. */
   public interface Source {
     /** Measures the replicas that this image assigns; completes on the caller's context. */
     Future<DiskReport> measure(ClusterImage image, BrokerImage self);
+
+    /** The traffic since the last call, of the partitions that have any. */
+    Map<PartitionId, ByteRates> traffic(ClusterImage image, BrokerImage self);
   }
 
   DiskReporter(MetadataEnvironment environment, Source source, ControllerChannel controller) {
@@ -65,10 +72,7 @@ public final class DiskReporter {
     source
         .measure(image, broker)
         .compose(
-            report ->
-                controller
-                    .execute(new ControllerCommand.ReportDisk(report), TIMEOUT_MS)
-                    .map(report))
+            report -> controller.execute(command(report, image, broker), TIMEOUT_MS).map(report))
         .onFailure(
             error ->
                 LOG.debug("cannot report the disk use, will retry: cause={}", error.toString()))
@@ -81,6 +85,14 @@ public final class DiskReporter {
                           .allMatch(DiskReport.Replica::isInSync);
               intervalNanos = isIdle ? IDLE_NANOS : BUSY_NANOS;
             });
+  }
+
+  private ControllerCommand<ControllerResult.Done> command(
+      DiskReport report, ClusterImage image, BrokerImage broker) {
+    Map<PartitionId, ByteRates> rates = source.traffic(image, broker);
+    return rates.isEmpty() || !image.supports(Feature.TRAFFIC_BALANCING)
+        ? new ControllerCommand.ReportDisk(report)
+        : new ControllerCommand.ReportTraffic(report, rates);
   }
 
   private boolean isDue(ClusterImage image) {

@@ -3,9 +3,11 @@ package io.millrace.verticle.controller;
 import io.millrace.metadata.ControllerDriver;
 import io.millrace.metadata.MovePlanner;
 import io.millrace.metadata.MoveSchedule;
+import io.millrace.model.ByteRates;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ControllerCommand;
@@ -54,8 +56,8 @@ final class MovePlanning {
     this.worker = worker;
   }
 
-  void onReport(DiskReport report) {
-    schedule.onReport(report);
+  void onReport(DiskReport report, Map<PartitionId, ByteRates> rates) {
+    schedule.onReport(report, rates);
   }
 
   /** Computes the plan that the controller's maintenance waits for, if any. */
@@ -86,7 +88,7 @@ final class MovePlanning {
   /** Starts a rebalance, and returns the number of its moves. */
   Future<Integer> rebalance() {
     requireReports();
-    if (!schedule.balancesBytes()) {
+    if (!schedule.needsPlans()) {
       return StageFuture.of(driver.execute(controller -> controller.brokers().rebalance()));
     }
     return preview(new ControllerCommand.PlanMoves(MovePlan.Action.REBALANCE, Optional.empty()))

@@ -3,11 +3,15 @@ package io.millrace.verticle.shard;
 import io.millrace.bus.LatestImage;
 import io.millrace.bus.report.LoadReport;
 import io.millrace.bus.report.MemoryUse;
+import io.millrace.bus.report.RateReport;
 import io.millrace.bus.report.TopicReport;
 import io.millrace.bus.report.Traffic;
 import io.millrace.log.Disk;
 import io.millrace.log.NioDisk;
+import io.millrace.model.ByteRates;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.memory.MemoryPlan;
 import io.millrace.verticle.NodeReportVerticle.Source;
@@ -20,17 +24,21 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The maker of this node's {@link TopicReport} and {@link LoadReport}.
+ * The maker of this node's {@link TopicReport}, {@link RateReport} and {@link LoadReport}.
  *
- * <p>Rates are those of the last 5 to 10 s.
+ * <p>Rates are those of the last 5 to 10 s, unless a report says otherwise.
  *
  * <p>Threading: thread-safe; reports are made on workers.
  */
 public final class NodeLoad {
   private static final long SAMPLE_MS = 5_000;
+  private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int BUSIEST_PARTITIONS = 5;
 
   private final Vertx vertx;
   private final TopicMeters topics;
@@ -41,8 +49,16 @@ public final class NodeLoad {
   private final long startedMs;
   private Sample before;
   private Sample last;
+  private PartitionCounts lastMinute;
 
-  private record Sample(long atNanos, Duration processorTime, Map<TopicName, Totals> topics) {
+  /** Null in the node's first minute. */
+  private @Nullable PartitionCounts minuteBefore;
+
+  private record Sample(
+      long atNanos,
+      Duration processorTime,
+      Map<TopicName, Totals> topics,
+      PartitionCounts partitions) {
     Totals of(TopicName topic) {
       return topics.getOrDefault(topic, Totals.NOTHING);
     }
@@ -69,6 +85,7 @@ public final class NodeLoad {
     this.startedMs = time.wallClockMs();
     this.last = sample();
     this.before = last;
+    this.lastMinute = last.partitions();
     vertx.setPeriodic(SAMPLE_MS, tick -> vertx.executeBlocking(this::next, false));
   }
 
@@ -76,6 +93,8 @@ public final class NodeLoad {
   public Map<String, Source> reports() {
     return Map.of(
         TopicReport.NAME, topic -> vertx.executeBlocking(() -> ofTopics(topic).toJson(), false),
+        RateReport.NAME,
+            topicId -> vertx.executeBlocking(() -> ofPartitions(topicId).toJson(), false),
         LoadReport.NAME, all -> vertx.executeBlocking(() -> ofNode().toJson(), false));
   }
 
@@ -83,13 +102,31 @@ public final class NodeLoad {
     return new Sample(
         time.monotonicNanos(),
         ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO),
-        topics.totals());
+        topics.totals(),
+        topics.partitions(time.monotonicNanos()));
   }
 
   private synchronized boolean next() {
     before = last;
     last = sample();
+    if (last.atNanos() - lastMinute.atNanos() >= MINUTE_NANOS) {
+      minuteBefore = lastMinute;
+      lastMinute = last.partitions();
+    }
     return true;
+  }
+
+  private synchronized RateReport ofPartitions(String topicId) {
+    PartitionCounts then = topicId.isEmpty() ? minuteBefore : before.partitions();
+    Map<PartitionId, ByteRates> rates =
+        then == null ? new HashMap<>() : topics.partitions(time.monotonicNanos()).ratesSince(then);
+    if (!topicId.isEmpty()) {
+      TopicId only = TopicId.parse(topicId);
+      rates.keySet().removeIf(id -> !id.topicId().equals(only));
+    }
+    return new RateReport(
+        topicId.isEmpty() ? PartitionCounts.busiest(rates, BUSIEST_PARTITIONS) : rates,
+        rates.values().stream().reduce(ByteRates.NONE, ByteRates::plus));
   }
 
   private synchronized Sample before() {

@@ -413,7 +413,7 @@ final class ShardPartitions {
     now.topic(id.topicId()).map(TopicImage::splits).ifPresent(opened.fence()::follow);
     opened.follow(partition, settings);
     HostedPartition hosted =
-        new HostedPartition(opened, environment.topicMeters().acquire(name.topic()), tasks);
+        new HostedPartition(opened, environment.topicMeters().acquire(id, name.topic()), tasks);
     open.put(id, hosted);
     rounds.forEach(round -> round.add(hosted));
     offline.opened(id);

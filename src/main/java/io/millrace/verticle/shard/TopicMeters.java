@@ -1,10 +1,12 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.model.Metrics;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -18,17 +20,27 @@ public final class TopicMeters {
   private static final String TOPIC = "topic";
 
   private final Metrics metrics;
-  private final Map<TopicName, Meters> byTopic = new HashMap<>();
+  private final Map<TopicName, OfTopic> byTopic = new HashMap<>();
+  private final Map<PartitionId, Meters> used = new ConcurrentHashMap<>();
 
   public TopicMeters(Metrics metrics) {
     this.metrics = metrics;
   }
 
-  /** The meters of a topic; the caller must {@link Meters#release()} them. */
-  synchronized Meters acquire(TopicName topic) {
-    Meters meters = byTopic.computeIfAbsent(topic, name -> new Meters(this, name));
+  /** The meters of a partition; the caller must {@link Meters#release()} them. */
+  synchronized Meters acquire(PartitionId id, TopicName topic) {
+    OfTopic meters = byTopic.computeIfAbsent(topic, name -> new OfTopic(this, name));
     meters.users++;
-    return meters;
+    return new Meters(id, meters);
+  }
+
+  /** What was counted of each open partition that has had traffic. */
+  public PartitionCounts partitions(long nowNanos) {
+    Map<PartitionId, PartitionCounts.Bytes> counts = new HashMap<>();
+    used.forEach(
+        (id, meters) ->
+            counts.put(id, new PartitionCounts.Bytes(meters.bytesIn.get(), meters.bytesOut.get())));
+    return new PartitionCounts(nowNanos, counts);
   }
 
   /** What was counted of each topic with a partition on this node. */
@@ -60,7 +72,7 @@ public final class TopicMeters {
     return scanned;
   }
 
-  private synchronized void release(Meters meters) {
+  private synchronized void release(OfTopic meters) {
     meters.users--;
     if (meters.users == 0) {
       byTopic.remove(meters.topic);
@@ -70,8 +82,63 @@ public final class TopicMeters {
     }
   }
 
+  /** The meters of one partition, which count for its topic too; for its shard's thread. */
+  final class Meters {
+    private final PartitionId id;
+    private final OfTopic topic;
+    private final AtomicLong bytesIn = new AtomicLong();
+    private final AtomicLong bytesOut = new AtomicLong();
+    private boolean isUnused = true;
+
+    private Meters(PartitionId id, OfTopic topic) {
+      this.id = id;
+      this.topic = topic;
+    }
+
+    /**
+     * Called when a partition is closed; the metrics are removed with the topic's last partition.
+     */
+    void release() {
+      isUnused = false; // A read may still end.
+      used.remove(id, this);
+      TopicMeters.this.release(topic);
+    }
+
+    void appended(long bytes, long records) {
+      count(bytesIn, bytes);
+      topic.bytesIn.add(bytes);
+      topic.messagesIn.add(records);
+    }
+
+    void read(long bytes, long records) {
+      count(bytesOut, bytes);
+      topic.bytesOut.add(bytes);
+      topic.messagesOut.add(records);
+    }
+
+    private void count(AtomicLong total, long bytes) {
+      total.setRelease(total.getPlain() + bytes);
+      if (isUnused) {
+        isUnused = false;
+        used.put(id, this);
+      }
+    }
+
+    KeyScans keyScans() {
+      return topic.keyScans;
+    }
+
+    void onKeyHistoryResized(long deltaBytes, long deltaIndexedBytes) {
+      topic.onKeyHistoryResized(deltaBytes, deltaIndexedBytes);
+    }
+
+    void resized(long deltaBytes) {
+      topic.sizeBytes.addAndGet(deltaBytes);
+    }
+  }
+
   /** The meters of one topic. */
-  static final class Meters {
+  private static final class OfTopic {
     private final TopicMeters owner;
     private final TopicName topic;
     private final Total bytesIn;
@@ -86,7 +153,7 @@ public final class TopicMeters {
     private List<Metrics.Registration> ofKeyHistory = List.of(); // Guarded by the owner.
     private int users; // Guarded by the owner.
 
-    private Meters(TopicMeters owner, TopicName topic) {
+    private OfTopic(TopicMeters owner, TopicName topic) {
       this.owner = owner;
       this.topic = topic;
       Metrics metrics = owner.metrics;
@@ -105,13 +172,6 @@ public final class TopicMeters {
               name);
     }
 
-    /**
-     * Called when a partition is closed; the meters are removed with the topic's last partition.
-     */
-    void release() {
-      owner.release(this);
-    }
-
     private static Total counter(Metrics metrics, String name, String description, String topic) {
       return new Total(metrics.counter(name, description, TOPIC, topic), new LongAdder());
     }
@@ -125,20 +185,6 @@ public final class TopicMeters {
           bytesOut.sum(),
           keyHistoryBytes.get(),
           indexedBytes.get());
-    }
-
-    void appended(long bytes, long records) {
-      bytesIn.add(bytes);
-      messagesIn.add(records);
-    }
-
-    void read(long bytes, long records) {
-      bytesOut.add(bytes);
-      messagesOut.add(records);
-    }
-
-    KeyScans keyScans() {
-      return keyScans;
     }
 
     /** Only a topic that has had an index gets its gauges. */
@@ -163,10 +209,6 @@ public final class TopicMeters {
                       topic.value()));
         }
       }
-    }
-
-    void resized(long deltaBytes) {
-      sizeBytes.addAndGet(deltaBytes);
     }
   }
 

@@ -12,10 +12,12 @@ import io.millrace.bus.request.ControllerReply;
 import io.millrace.bus.request.ControllerRequest;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.Scope;
+import io.millrace.model.ByteRates;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.PlannedTraffic;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -130,6 +132,10 @@ class ControllerWireTest {
         new ControllerCommand.ReportDisk(
             new DiskReport(
                 NODE, 5, "sda", 100, 60, Map.of(PARTITION, new DiskReport.Replica(9, true)), 8, 7)),
+        new ControllerCommand.ReportTraffic(
+            new DiskReport(NODE, 5, "sda", 100, 60, Map.of(), 8, 7),
+            Map.of(PARTITION, new ByteRates(4, 3))),
+        new ControllerCommand.PlanTraffic(MovePlan.Action.DRAIN, Optional.of(NODE)),
         new ControllerCommand.BeginSplit(new TopicName("orders"), 2, true),
         new ControllerCommand.RestoreSplit(
             PARTITION.topicId(), List.of(new TopicSplits.Boundary(0, 52, 3))),
@@ -261,6 +267,7 @@ class ControllerWireTest {
                 TopicSettings.of(Map.of("retention.ms", "1")),
                 true),
             77),
+        new ControllerResult.TrafficPlanned(List.of(new PlannedTraffic(3, 90, 30))),
         new ControllerResult.MovesPlanned(
             new MovePlan(2, 1, List.of(new MovePlan.Node(3, 100, true, 80, 60, 9, 8, 7, 6, 5, 4)))),
         new ControllerResult.Done(3, 77));

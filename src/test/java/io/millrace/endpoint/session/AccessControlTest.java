@@ -121,6 +121,8 @@ class AccessControlTest {
           "'type':'describeMoves'",
           "'type':'checkNodeStop','nodeId':0",
           "'type':'planMoves'",
+          "'type':'planTraffic'",
+          "'type':'describeTraffic','topic':'?'",
           "'type':'acceptLoss','topic':'?','dryRun':true",
           "'type':'removeNode','nodeId':1,'forget':true,'dryRun':true",
           "'type':'renewTicketKey'",

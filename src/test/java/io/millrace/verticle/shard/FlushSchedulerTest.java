@@ -348,6 +348,6 @@ final class FlushSchedulerTest {
             settings);
     partition.follow(led(number, 1), settings);
     return new HostedPartition(
-        partition, new TopicMeters(Metrics.NONE).acquire(name.topic()), tasks);
+        partition, new TopicMeters(Metrics.NONE).acquire(partition.id(), name.topic()), tasks);
   }
 }

@@ -255,6 +255,6 @@ class HostedPartitionTest {
             new PartitionLogs.OpenedLog(log, 0),
             TopicSettings.of(settings));
     partition.follow(LED, TopicSettings.of(settings));
-    return new HostedPartition(partition, meters.acquire(topic), tasks);
+    return new HostedPartition(partition, meters.acquire(partition.id(), topic), tasks);
   }
 }

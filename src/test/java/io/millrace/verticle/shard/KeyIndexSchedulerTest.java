@@ -65,7 +65,9 @@ class KeyIndexSchedulerTest {
 
   private HostedPartition hosted(Partition partition) {
     return new HostedPartition(
-        partition, new TopicMeters(Metrics.NONE).acquire(partition.name().topic()), tasks);
+        partition,
+        new TopicMeters(Metrics.NONE).acquire(partition.id(), partition.name().topic()),
+        tasks);
   }
 
   private static void append(Partition partition, String record) {

@@ -121,7 +121,8 @@ class MirrorFetcherTest {
                     List.of(),
                     Optional.empty())));
     partition.follow(led(number), settings);
-    return new HostedPartition(partition, new TopicMeters(Metrics.NONE).acquire(name), tasks);
+    return new HostedPartition(
+        partition, new TopicMeters(Metrics.NONE).acquire(partition.id(), name), tasks);
   }
 
   private ShardEnvironment environment() {

@@ -119,6 +119,6 @@ final class PartitionRoundTest {
             new PartitionLogs.OpenedLog(new InMemoryLog(), 0),
             SETTINGS);
     partition.follow(LED, SETTINGS);
-    return new HostedPartition(partition, meters.acquire(TOPIC), new QueuedTasks());
+    return new HostedPartition(partition, meters.acquire(partition.id(), TOPIC), new QueuedTasks());
   }
 }

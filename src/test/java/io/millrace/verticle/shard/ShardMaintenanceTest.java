@@ -378,6 +378,7 @@ class ShardMaintenanceTest {
     partition.follow(
         new PartitionImage(0, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF)),
         TopicSettings.of(Map.of("flush.mode", "async")));
-    return new HostedPartition(partition, environment.topicMeters().acquire(topic), tasks);
+    return new HostedPartition(
+        partition, environment.topicMeters().acquire(partition.id(), topic), tasks);
   }
 }

@@ -3,11 +3,17 @@ package io.millrace.verticle.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metrics.MicrometerMetrics;
+import io.millrace.model.ByteRates;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TopicMetersTest {
+  private static final PartitionId PARTITION = new PartitionId(new TopicId(1, 2), 0);
+
   private final MicrometerMetrics metrics = new MicrometerMetrics(1, 1_000);
   private final TopicMeters meters = new TopicMeters(metrics);
 
@@ -17,7 +23,27 @@ class TopicMetersTest {
   }
 
   private TopicMeters.Meters acquire(String topic) {
-    return meters.acquire(new TopicName(topic));
+    return meters.acquire(PARTITION, new TopicName(topic));
+  }
+
+  @Test
+  void shouldHaveTheRatesOfOpenPartitionsWithTraffic() {
+    // given
+    TopicMeters.Meters busy = acquire("orders");
+    meters.acquire(new PartitionId(PARTITION.topicId(), 1), new TopicName("orders"));
+    busy.appended(7_000, 1);
+    PartitionCounts before = meters.partitions(0);
+
+    // when
+    busy.appended(1_000, 1);
+    busy.read(3_000, 3);
+    PartitionCounts after = meters.partitions(2_000_000_000);
+    busy.release();
+
+    // then
+    assertThat(after.ratesSince(before)).isEqualTo(Map.of(PARTITION, new ByteRates(500, 1_500)));
+    assertThat(after.ratesSince(after)).isEmpty();
+    assertThat(meters.partitions(0).partitions()).isEmpty();
   }
 
   @Test

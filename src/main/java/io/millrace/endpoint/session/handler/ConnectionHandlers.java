@@ -63,6 +63,7 @@ final class ConnectionHandlers {
           Features.LOCATE_KEYS,
           Features.MAINTENANCE,
           Features.MOVE_PLANS,
+          Features.TRAFFIC,
           Features.CLIENT_COUNTS,
           Features.BACKUPS,
           Features.OUTLINE,

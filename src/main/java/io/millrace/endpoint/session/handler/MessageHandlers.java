@@ -87,6 +87,7 @@ import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
 import io.millrace.protocol.stream.message.DescribeSplits;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
+import io.millrace.protocol.stream.message.DescribeTraffic;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.Erase;
@@ -120,6 +121,7 @@ import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.PlaceRecords;
 import io.millrace.protocol.stream.message.PlanMoves;
+import io.millrace.protocol.stream.message.PlanTraffic;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
@@ -347,6 +349,11 @@ public final class MessageHandlers implements MessageDispatcher {
     add(DescribeProblems.class, ProblemAdmin.NEEDS, new DescribeProblemsHandler());
     add(DescribeMoves.class, MaintenanceAdmin.NEEDS, MaintenanceHandlers::describeMoves);
     add(PlanMoves.class, MaintenanceAdmin.TO_PLAN, MaintenanceHandlers::planMoves);
+    add(PlanTraffic.class, MaintenanceAdmin.TO_PLAN, TrafficHandlers::planTraffic);
+    add(
+        DescribeTraffic.class,
+        Needs.to(DESCRIBE, TOPIC).or(DESCRIBE, CLUSTER),
+        TrafficHandlers::describeTraffic);
     add(CheckNodeStop.class, MaintenanceAdmin.NEEDS, MaintenanceHandlers::checkNodeStop);
     add(CountClients.class, Needs.to(DESCRIBE, CLUSTER), MaintenanceHandlers::countClients);
     add(RequestBackup.class, BackupAdmin.TO_REQUEST, BackupHandlers::request);
