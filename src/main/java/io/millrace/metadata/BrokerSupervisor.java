@@ -34,6 +34,9 @@ public final class BrokerSupervisor {
 
   private static final String FAIL_OVER = "move partitions off stopped nodes";
 
+  /** The longest wait for replicas that catch up, since an offline one never does. */
+  private static final long CATCH_UP_NANOS = 30_000_000_000L;
+
   private final ControllerDriver driver;
   private final BrokerSessions sessions;
   private final LeadershipConfirmation rounds;
@@ -136,9 +139,27 @@ public final class BrokerSupervisor {
     }
   }
 
-  /** Whether no broker came or went for so long, while this node was the controller. */
+  /**
+   * Whether no broker came or went for so long, while this node was the controller, and the running
+   * ones have caught up.
+   */
   public boolean isCalm(long forNanos, long nowNanos) {
-    return leading && nowNanos - sessions.changedNanos() >= forNanos;
+    long calmNanos = nowNanos - sessions.changedNanos() - forNanos;
+    return leading && calmNanos >= 0 && (calmNanos >= CATCH_UP_NANOS || !isCatchingUp());
+  }
+
+  private boolean isCatchingUp() {
+    return image.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .filter(partition -> partition.leader().isPresent())
+        .anyMatch(
+            partition ->
+                partition.replicas().stream()
+                    .anyMatch(
+                        node ->
+                            !partition.inSyncReplicas().contains(node)
+                                && !partition.addingReplicas().contains(node)
+                                && image.broker(node).filter(BrokerImage::isUsable).isPresent()));
   }
 
   /**

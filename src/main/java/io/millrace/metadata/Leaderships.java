@@ -29,6 +29,10 @@ final class Leaderships {
         .thenComparingInt(node -> total.getOrDefault(node, 0));
   }
 
+  int of(NodeId node) {
+    return total.getOrDefault(node, 0);
+  }
+
   void add(TopicImage topic, NodeId leader) {
     of(topic).merge(leader, 1, Integer::sum);
     total.merge(leader, 1, Integer::sum);

@@ -4,6 +4,7 @@ import io.millrace.metadata.MetadataRecord.MetadataVersionRaised;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.Feature;
+import io.millrace.model.NodeId;
 import io.millrace.model.config.AutomaticSettings;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.LogSettings;
@@ -17,6 +18,7 @@ import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.QuorumImage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -211,11 +213,17 @@ final class MaintenanceRules {
             done -> 1);
   }
 
+  /**
+   * Returns leaderships in steps that double what a broker leads. One that has just started runs
+   * that code for the first time, and few writes should wait for it.
+   */
   private Grant<Integer> preferredLeaders(ClusterImage image, boolean isCalm) {
     if (!isCalm || !settings.get(ControllerSettings.AUTO_LEADER_REBALANCE_ENABLE)) {
       return none();
     }
     LeaderElection election = new LeaderElection(image.brokers());
+    Leaderships led = new Leaderships(image);
+    Map<NodeId, Integer> returned = new HashMap<>();
     return of(
         PartitionChanges.nextPart(
             image,
@@ -223,7 +231,13 @@ final class MaintenanceRules {
                 partition.leader().isPresent()
                     && partition.nextLeader().isEmpty()
                     && !partition.isLedBy(partition.replicas().get(0)),
-            (topic, draft) -> election.electPreferred(draft)));
+            (topic, draft) -> {
+              NodeId preferred = draft.replicas().getFirst();
+              if (draft.inSync().contains(preferred)
+                  && returned.merge(preferred, 1, Integer::sum) <= led.of(preferred) + 1) {
+                election.electPreferred(draft);
+              }
+            }));
   }
 
   private static Grant<Integer> of(PartitionChanges changes) {

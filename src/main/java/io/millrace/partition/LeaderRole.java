@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the partition's owner thread.
  */
 final class LeaderRole {
+  /** The time after a write for which further ones are expected. */
+  private static final long WRITTEN_NANOS = 1_000_000_000;
+
   private final PartitionId id;
   private final PartitionEnvironment environment;
   private final PartitionLog log;
@@ -34,6 +37,8 @@ final class LeaderRole {
   private final FollowerStarts starts = new FollowerStarts();
   private PartitionImage image;
   private @Nullable IsrProposal lastProposal;
+  private long seenEndOffset;
+  private long writtenUntilNanos;
 
   LeaderRole(
       PartitionId id,
@@ -45,6 +50,8 @@ final class LeaderRole {
     this.environment = environment;
     this.log = log;
     this.image = image;
+    this.seenEndOffset = log.endOffset();
+    this.writtenUntilNanos = environment.time().monotonicNanos();
     this.returning = new ReturningReplicas(image);
     starts.require(log.startOffset()); // An earlier leader may have deleted up to here.
     this.replica =
@@ -202,8 +209,17 @@ final class LeaderRole {
   Optional<IsrProposal> propose(long lagNanos) {
     long now = environment.time().monotonicNanos();
     returning.expire(now, lagNanos);
+    if (log.endOffset() != seenEndOffset) {
+      seenEndOffset = log.endOffset();
+      writtenUntilNanos = now + WRITTEN_NANOS;
+    }
+    // A node that is starting would slow the writes down, so it only follows unless they need it.
+    boolean isSpared = writtenUntilNanos - now > 0 && replica.hasEnoughInSync();
     List<NodeId> candidates =
-        image.replicas().stream().filter(node -> !starts.isBehind(node)).toList();
+        image.replicas().stream()
+            .filter(node -> !starts.isBehind(node))
+            .filter(node -> !(isSpared && environment.brokers().isStarting(node)))
+            .toList();
     return replica.propose(candidates, environment.brokers(), now, lagNanos).map(this::remember);
   }
 

@@ -18,4 +18,9 @@ public interface BrokerEpochs {
   default boolean isLinkDead(NodeId node) {
     return false;
   }
+
+  /** Whether a node's process began to serve only seconds ago, and is still slow. */
+  default boolean isStarting(NodeId node) {
+    return false;
+  }
 }

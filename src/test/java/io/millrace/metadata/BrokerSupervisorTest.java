@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.Acl;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.HeartbeatReply;
 import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,6 +132,29 @@ class BrokerSupervisorTest {
     assertThat(List.of(atOnce, afterTwo, afterALoss, afterTwoMore))
         .containsExactly(false, true, false, true);
     assertThat(supervisor.isCalm(2 * second, NOW + 9 * second)).isFalse();
+  }
+
+  @Test
+  void shouldWaitWithLeadershipsForReplicasThatCatchUpButNotForEver() {
+    // given
+    long second = 1_000_000_000L;
+    NodeId other = new NodeId(1);
+    List<NodeId> both = List.of(NODE, other);
+    PartitionImage behind = new PartitionImage(0, Optional.of(other), 0, 0, both, List.of(other));
+    TopicImage topic =
+        new TopicImage(
+            new TopicId(1, 2),
+            new TopicName("t"),
+            List.of(behind),
+            TopicSettings.of(Map.of()),
+            false);
+
+    // when
+    supervisor.onImage(log.state.cluster().withTopic(topic), NOW);
+
+    // then
+    assertThat(supervisor.isCalm(2 * second, NOW + 31 * second)).isFalse();
+    assertThat(supervisor.isCalm(2 * second, NOW + 32 * second)).isTrue();
   }
 
   @Test

@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicName;
 import io.millrace.model.control.IsrChange;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class HandoverRulesTest {
@@ -74,6 +80,37 @@ class HandoverRulesTest {
     // then
     assertThat(rules.partition().leader()).contains(THREE);
     assertThat(rules.partition().nextLeader()).isEmpty();
+  }
+
+  @Test
+  void shouldReturnLeadershipsInStepsThatDouble() {
+    // given
+    rules.handsOver = true;
+    TopicName name = new TopicName("orders");
+    rules.take(rules.controller.createTopic(name, 30, 3, Map.of(), false));
+    rules.settleVoters();
+    Supplier<TopicImage> topic = () -> rules.state().cluster().topic(name).orElseThrow();
+    rules.fence(THREE);
+    rules.unfence(THREE);
+    for (PartitionImage each : topic.get().partitions()) {
+      List<IsrChange.Member> all =
+          each.replicas().stream().map(node -> new IsrChange.Member(node, 1)).toList();
+      PartitionId id = topic.get().partitionId(each.partition());
+      rules.alter(
+          each.leader().orElseThrow(),
+          1,
+          new IsrChange(id, each.leaderEpoch(), each.partitionEpoch(), all, List.of()));
+    }
+    List<Long> led = new ArrayList<>();
+
+    // when
+    for (int step = 0; step < 4; step++) {
+      rules.maintain();
+      led.add(topic.get().partitions().stream().filter(each -> each.isLedBy(THREE)).count());
+    }
+
+    // then
+    assertThat(led).containsExactly(1L, 3L, 7L, 10L);
   }
 
   @Test

@@ -24,6 +24,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
 import io.millrace.record.TransactionMarker;
+import io.millrace.replication.BrokerEpochs;
 import io.millrace.replication.IsrProposal;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
@@ -50,6 +51,7 @@ class PartitionReplicationTest {
   private final InMemoryLog log = new InMemoryLog();
   private final List<BatchResult> answers = new ArrayList<>();
   private boolean leased = true;
+  private boolean isOtherStarting;
   private int partitionEpoch;
   private long active = 3;
   private final Partition partition = partition(SELF, log);
@@ -62,7 +64,17 @@ class PartitionReplicationTest {
             self,
             time,
             () -> leased,
-            node -> OptionalLong.of(active),
+            new BrokerEpochs() {
+              @Override
+              public OptionalLong activeEpoch(NodeId node) {
+                return OptionalLong.of(active);
+              }
+
+              @Override
+              public boolean isStarting(NodeId node) {
+                return isOtherStarting;
+              }
+            },
             10,
             TransactionVerifier.NOBODY),
         new PartitionLogs.OpenedLog(itsLog, 0),
@@ -474,6 +486,52 @@ class PartitionReplicationTest {
     assertThat(whileSilent).isEmpty();
     assertThat(partition.replication().proposeInSync(LAG_NANOS).orElseThrow().inSync())
         .containsKey(OTHER);
+  }
+
+  private Optional<IsrProposal> writeWhileOtherStarts(int minInSync) {
+    isOtherStarting = true;
+    partition.follow(
+        image(SELF, 1, List.of(SELF)),
+        ASYNC.with(Map.of("min.insync.replicas", Integer.toString(minInSync))));
+    write();
+    fetch(3, 1, 1, 1);
+    return partition.replication().proposeInSync(LAG_NANOS);
+  }
+
+  private void write() {
+    partition.append(
+        TestBatches.of(1), Acks.LEADER, AppendOrigin.CLIENT, Optional.empty(), answers::add);
+  }
+
+  @Test
+  void shouldNotLetWritesWaitForAFollowerThatIsStarting() {
+    // when
+    Optional<IsrProposal> whileStarting = writeWhileOtherStarts(1);
+    write();
+
+    // then
+    assertThat(whileStarting).isEmpty();
+    assertThat(partition.highWatermark()).isEqualTo(2);
+    isOtherStarting = false;
+    fetch(3, 1, 2, 1);
+    assertThat(partition.replication().proposeInSync(LAG_NANOS)).isPresent();
+  }
+
+  @Test
+  void shouldTakeInAStartingFollowerThatWritesNeed() {
+    assertThat(writeWhileOtherStarts(2)).isPresent();
+  }
+
+  @Test
+  void shouldTakeInAStartingFollowerOfAQuietPartition() {
+    // given
+    writeWhileOtherStarts(1);
+
+    // when
+    time.advanceMs(1_000);
+
+    // then
+    assertThat(partition.replication().proposeInSync(LAG_NANOS)).isPresent();
   }
 
   @Test

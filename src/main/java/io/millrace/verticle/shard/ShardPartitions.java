@@ -47,6 +47,7 @@ final class ShardPartitions {
   private final ArrayDeque<ShardListener> parts = new ArrayDeque<>();
   private final Map<PartitionId, HostedPartition> open = new HashMap<>();
   private final List<PartitionRound> rounds = new ArrayList<>();
+  private final StartingNodes starting = new StartingNodes();
   private final ReplicaHealth health;
   private final OfflineReplicas offline;
   private final RemovedReplicas removed;
@@ -106,6 +107,11 @@ final class ShardPartitions {
     @Override
     public boolean isLinkDead(NodeId node) {
       return environment.bus().isLinkDead(node);
+    }
+
+    @Override
+    public boolean isStarting(NodeId node) {
+      return starting.isStarting(node, environment.time().monotonicNanos());
     }
   }
 
@@ -175,6 +181,7 @@ final class ShardPartitions {
     Following following = waiting.remove();
     current = following;
     if (following.next.version() > image.version()) {
+      starting.onImage(following.next, environment.time().monotonicNanos());
       shardSettings.followBroker().ifPresent(now -> parts.forEach(part -> part.onSettings(now)));
       ImageChanges changes = following.next.changesSince(image);
       changes.deleted().forEach(topic -> closeAll(topic, following));
