@@ -19,6 +19,7 @@ import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.ProduceReply;
+import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
@@ -440,6 +441,28 @@ class NodeGatewayIT {
 
     // then
     assertThat(TestNode.get(sent).results().get(0).error()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME);
+  }
+
+  @Test
+  void shouldTakeTheReplyOfALeaderThatHasHandedOver() throws Exception {
+    // given
+    BlockingQueue<ShardRequest> taken = new LinkedBlockingQueue<>();
+    TypedBus.Registration gateway = listenAsGateways((address, request) -> taken.add(request));
+    PartitionId[] all = publish(topic(ONE));
+    TestNode two = nodes.get(TWO);
+    CompletableFuture<ProduceReply> sent =
+        two.produce(Acks.ALL, TestNode.FAR_MS, two.version(), all, TestBatches.of(3));
+    ShardRequest held = taken.poll(20, TimeUnit.SECONDS);
+    gateway.close();
+    BatchResult refusal = BatchResult.failed(ErrorCode.NOT_LEADER_OR_FOLLOWER, "handed over");
+
+    // when
+    publishNodeOne(false);
+    new Outbox(nodes.get(ONE).bus)
+        .send(held.replyTo(), new ShardReply.Appended(held.correlationId(), List.of(refusal)));
+
+    // then
+    assertThat(TestNode.get(sent).results().get(0).error()).isEqualTo(refusal.error());
   }
 
   /** Publishes a topic that node ONE leads. */

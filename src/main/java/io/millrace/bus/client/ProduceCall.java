@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A pending produce request, split over the shards of its partitions. */
 final class ProduceCall {
+  private static final long HANDOVER_REPLY_NANOS = 500_000_000;
 
   private final ProduceRequest request;
   private final ShardPorts ports;
@@ -61,7 +62,7 @@ final class ProduceCall {
 
   /**
    * Called for a new image: ends the parts for partitions with a new leader, since the old one may
-   * never reply.
+   * never reply. One that has handed over is about to, and knows what it has written.
    */
   void onImage() {
     for (Part part : List.copyOf(remote)) {
@@ -108,6 +109,7 @@ final class ProduceCall {
 
   private final class Part extends ShardCall {
     private final ShardSplit<ProduceRequest.Entry> split;
+    private boolean hasNewLeader;
 
     Part(LoopBus loop, ShardPort port, ShardSplit<ProduceRequest.Entry> split) {
       super(loop, port, sizeBytes(split), request.deadlineNanos());
@@ -143,7 +145,11 @@ final class ProduceCall {
     @Override
     void timedOut() {
       abandon();
-      gather(split, split.entries().stream().map(ProduceCall::giveUp).toList());
+      if (hasNewLeader) {
+        lost(true);
+      } else {
+        gather(split, split.entries().stream().map(ProduceCall::giveUp).toList());
+      }
     }
 
     @Override
@@ -160,9 +166,16 @@ final class ProduceCall {
     void onImage() {
       boolean moved =
           split.entries().stream().anyMatch(e -> ports.portOf(e.partition()) != split.port());
-      if (moved && !isAnswered()) {
+      if (!moved || isAnswered()) {
+        return;
+      }
+      long graceNanos = loop.nowNanos() + HANDOVER_REPLY_NANOS;
+      if (port.isFenced().getAsBoolean()) {
         abandon();
-        gather(split, split.entries().stream().map(Part::broken).toList());
+        lost(true);
+      } else if (graceNanos - deadlineNanos() < 0) {
+        hasNewLeader = true;
+        moveDeadline(graceNanos);
       }
     }
 
