@@ -42,6 +42,9 @@ final class WaitingFetches {
   }
 
   void onCommitted(long bytes) {
+    if (first == null && later == null) {
+      return;
+    }
     for (Place place : waiting()) {
       place.watch.onCommitted(place.entry, bytes);
     }

@@ -388,11 +388,11 @@ final class AppendHandler {
     } else if (entry.origin() == AppendOrigin.ERASURE) {
       return ErasureRules.refuse(hosted.partition(), entry.batch().bytes(), maxErasureBytes);
     }
-    BatchResult ofIds =
-        MessageIds.refuse(hosted.partition(), entry.origin(), entry.batch().bytes());
+    ByteBuffer bytes = entry.batch().bytes();
+    BatchResult ofIds = MessageIds.refuse(hosted.partition(), entry.origin(), bytes);
     return ofIds != null || isOfServer || entry.origin() == AppendOrigin.DEAD_LETTERS
         ? ofIds
-        : ofRecords.refuse(topic, hosted.partition().settings(), entry.batch().bytes());
+        : ofRecords.refuse(topic, hosted.partition().settings(), bytes);
   }
 
   /** Appends a batch; false if it would begin a transaction that is not verified. */

@@ -35,6 +35,7 @@ final class Feed {
   /** The blocks that outlets with queries have yet to get. The first is being matched. */
   private final ArrayDeque<FeedBlock> unmatched = new ArrayDeque<>(2);
 
+  private int filteredOutlets;
   private long unmatchedBytes;
   private long position;
   private boolean isReading;
@@ -57,6 +58,7 @@ final class Feed {
     if (outlet.feed == null) {
       outlet.feed = this;
       outlets.add(outlet);
+      filteredOutlets += outlet.buffer.isFiltered ? 1 : 0;
     } else if (!outlets.contains(outlet)) {
       return;
     }
@@ -68,8 +70,11 @@ final class Feed {
   }
 
   void remove(Outlet outlet) {
-    if (outlets.remove(outlet) && outlets.isEmpty()) {
-      close();
+    if (outlets.remove(outlet)) {
+      filteredOutlets -= outlet.buffer.isFiltered ? 1 : 0;
+      if (outlets.isEmpty()) {
+        close();
+      }
     }
   }
 
@@ -95,9 +100,8 @@ final class Feed {
   private void readIfWanted() {
     long lowestOffset = Long.MAX_VALUE;
     boolean isWanted = false;
-    boolean hasWholeBatches = false;
+    boolean hasWholeBatches = outlets.size() > filteredOutlets;
     for (Outlet outlet : outlets) {
-      hasWholeBatches |= !outlet.buffer.isFiltered;
       if (outlet.isWaiting) {
         lowestOffset = Math.min(lowestOffset, outlet.wantedOffset);
         isWanted |= !outlet.buffer.isFiltered || unmatched.isEmpty();
@@ -134,6 +138,9 @@ final class Feed {
   }
 
   private List<Outlet> outletsThat(boolean areFiltered) {
+    if (areFiltered && filteredOutlets == 0) {
+      return List.of();
+    }
     List<Outlet> some = new ArrayList<>(outlets.size());
     for (Outlet outlet : outlets) {
       if (outlet.buffer.isFiltered == areFiltered) {
