@@ -302,3 +302,15 @@ await should('log once that it cannot connect', async ({ client, reconnect, lose
   }
   assert.match(warnings[0], /no connection.*cannot connect/);
 });
+
+await should('report a gap before its start although the connection is lost first', async ({ client, welcome, tell, reconnect }) => {
+  const gaps = [];
+  const reader = client.subscribe({ topics: ['t'], group: 'g', autoCommit: false, onGap: ({ toOffset }) => gaps.push(toOffset) });
+  const gap = (fromOffset, toOffset) => ({ type: 'gap', ...stream, fromOffset, toOffset, cause: 'reset' });
+  welcome();
+  for (const message of [at('assigned', 7), gap('0', '7'), gap('7', '9')]) tell(message);
+  await reconnect();
+  for (const message of [at('assigned', 7), gap('7', '9'), records(9)]) tell(message);
+  await reader[Symbol.asyncIterator]().next();
+  assert.deepEqual(gaps, [7n, 9n]);
+});

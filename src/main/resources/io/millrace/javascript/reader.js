@@ -26,6 +26,9 @@ const MAX_RECORD_MS = 300_000;
  * @typedef {Record<string, any>} Message
  */
 
+/** @type {(message: Message) => Gap} */
+const toGap = (message) => /** @type {Gap} */ (savable({ ...message, fromOffset: BigInt(message.fromOffset), toOffset: BigInt(message.toOffset) }));
+
 /**
  * The records of one stream. Received ones wait in a queue, and their credit goes back to the server when the loop has processed them. Those that
  * still wait when the connection ends are dropped, and come again.
@@ -79,8 +82,8 @@ export class Reader {
   /** The credit of processed records that the open stream has not got back yet. */
   #owed = { records: 0, bytes: 0 };
 
-  /** @type {Gap[]} The gaps that the loop has to report because the ticket's permissions have changed. They outlast a connection. */
-  #permissionGaps = [];
+  /** @type {Gap[]} The gaps that the loop has to report although their connection has ended: those of changed permissions, and those before a start. */
+  #lastingGaps = [];
 
   /** @type {(gap: Gap) => void} */
   #onGap;
@@ -187,16 +190,27 @@ export class Reader {
   disconnected() {
     clearTimeout(this.#retry);
     this.#isOpen = false;
+    this.#lastingGaps.push(...this.#queue.filter((message) => this.#isGapBeforeStart(message)).map(toGap));
     this.#queue = [];
     if (this.#current) Object.assign(this.#current, { isDropped: true, isOfLostConnection: true });
     this.#member?.onDisconnected();
+  }
+
+  /**
+   * Whether a message is a gap that the position has passed already, so that the next connection would not repeat it.
+   * @param {Message} message
+   */
+  #isGapBeforeStart(message) {
+    if (message.type !== 'gap' || message.isDropped) return false;
+    const toOffset = BigInt(message.toOffset);
+    return BigInt(message.fromOffset) < toOffset && this.#positions.isBehind(keyOf(message), toOffset - 1n);
   }
 
   /** The records before the positions were chosen under other permissions. The stream is opened again after this. */
   permissionsChanged() {
     if (!this.#wasOpen) return;
     if (this.#table) return void this.#restartTable('permissions');
-    this.#permissionGaps = this.positions.map(({ topic, partition, offset }) => savable({ topic, partition, fromOffset: 0n, toOffset: offset, cause: 'permissions' }));
+    this.#lastingGaps = this.positions.map(({ topic, partition, offset }) => savable({ topic, partition, fromOffset: 0n, toOffset: offset, cause: 'permissions' }));
     this.#wake();
   }
 
@@ -392,7 +406,7 @@ export class Reader {
     try {
       for (;;) {
         while (!this.#hasNext()) await new Promise((wake) => (this.#wake = wake));
-        for (const gap of this.#permissionGaps.splice(0)) this.#onGap(gap);
+        for (const gap of this.#lastingGaps.splice(0)) this.#onGap(gap);
         const message = this.#queue.shift();
         if (!message) continue;
         // Not earlier: the loop may still add the record that it has in hand. And not after a close: the rows may have another reader by then.
@@ -413,7 +427,7 @@ export class Reader {
   }
 
   #hasNext() {
-    return this.#isEnded ? this.#queue.length > 0 : !this.#stopping && this.#queue.length + this.#permissionGaps.length > 0;
+    return this.#isEnded ? this.#queue.length > 0 : !this.#stopping && this.#queue.length + this.#lastingGaps.length > 0;
   }
 
   /** Moves the position back before a record that the loop has not processed. A loop that throws and one that breaks look the same. */
@@ -438,7 +452,7 @@ export class Reader {
     if (gap.cause === 'deleted') this.#positions.byKey.delete(key);
     else this.#positions.move(gap, gap.toOffset);
     try {
-      this.#onGap(/** @type {Gap} */ (savable({ ...gap, fromOffset: BigInt(gap.fromOffset), toOffset: BigInt(gap.toOffset) })));
+      this.#onGap(toGap(gap));
     } catch (error) {
       if (before) this.#positions.byKey.set(key, before); // The next reader is told of the gap again.
       throw error;
