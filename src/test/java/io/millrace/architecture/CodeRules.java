@@ -32,6 +32,7 @@ final class CodeRules {
       Set.of(
           "model.memory.MemoryPlan",
           "model.config.RequestSizes",
+          "client.ProducerSettings", // In an application, which has no plan.
           "server.LoopCount",
           "server.CollectorCheck");
 
