@@ -81,9 +81,8 @@ public final class DataDirectory implements Closeable {
       throws IOException {
     this.volume = new FailedSyncs(device, path);
     Optional<PreviousStop> marked = RunningMarker.read(volume, path, machine.bootId());
-    if (marked.isPresent()) {
-      UnsyncedFiles.dropOwn(volume, path);
-    }
+    // Also without a marker, since a start writes some of them before it writes the marker.
+    UnsyncedFiles.dropOwn(volume, path);
     this.threads = threads;
     this.guarded = new JournaledDisk(volume);
     this.trash = new Trash(guarded, path);
@@ -118,6 +117,8 @@ public final class DataDirectory implements Closeable {
     if (stop.needsRecovery()) {
       Map<PartitionId, Path> folders = partitions.paths();
       Set<Path> dropped = UnsyncedFiles.dropLogEnds(volume, folders, checkpoints, threads.syncs());
+      // Recovery acts on the checkpoints, whose name the crashed process may not have synced.
+      volume.syncDirectory(path);
       if (replay.isNeeded()) {
         replay.run(folders, dropped, checkpoints.journalGeneration());
       }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The files that a crashed process may have left with unsynced bytes. Recovery trusts no byte that
  * it has seen only in the page cache, so they are {@link Disk#dropCache dropped} from it first. The
  * write-ahead log and the metadata log do that for their own files. A file that is replaced as a
- * whole gets its name only after its fsync, and needs nothing.
+ * whole gets its name only after its fsync, so only that name may be unsynced.
  *
  * <p>Threading: stateless; blocks.
  */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.AlsoAsWindows;
+import io.millrace.log.DiskFile;
 import io.millrace.log.TestDisks;
+import io.millrace.log.simulation.DiskOperation;
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.log.simulation.SimulatedMachine;
@@ -16,6 +18,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -62,6 +65,50 @@ final class DataDirectoryTest {
     // then
     assertThat(DirectoryIdentity.read(disk.afterPowerLoss(Loss.ALL_DROPPED, 0), root))
         .contains(IDENTITY);
+  }
+
+  @Test
+  void shouldKeepTheCheckpointsThatItHasReadAfterACrashOverAPowerLoss() throws IOException {
+    // given
+    SimulatedDisk disk = new SimulatedDisk();
+    Path root = Path.of("/data");
+    DataDirectory killed = DataDirectory.open(disk, root, new SimulatedMachine("boot"));
+    killed.establish(IDENTITY);
+    killed.markRunning();
+    killed.createPartition(ID, NAME);
+    PartitionCheckpoint checkpoint = new PartitionCheckpoint(30, 20, 10);
+    disk.ignoreSyncs(operation -> operation.kind() == DiskOperation.Kind.SYNC_DIRECTORY);
+    killed.checkpoint(Map.of(ID, checkpoint));
+    SimulatedDisk left = disk.afterKill();
+    left.ignoreSyncs(_ -> false);
+
+    // when
+    DataDirectory next = DataDirectory.open(left, root, new SimulatedMachine("boot"));
+    SimulatedDisk cut = left.afterPowerLoss(Loss.ALL_DROPPED, 0);
+
+    // then
+    assertThat(next.checkpointOf(ID)).isEqualTo(checkpoint);
+    assertThat(DataDirectory.open(cut, root, new SimulatedMachine("other")).checkpointOf(ID))
+        .isEqualTo(checkpoint);
+  }
+
+  @Test
+  void shouldStartAfterAFailedWriteBackOfAStartThatHadNoMarkerYet() throws IOException {
+    // given
+    SimulatedDisk disk = new SimulatedDisk();
+    Path root = Path.of("/data");
+    DataDirectory.open(disk, root, new SimulatedMachine("boot")).establish(IDENTITY);
+    try (DiskFile unfinished = disk.open(root.resolve("checkpoints.tmp"), true)) {
+      unfinished.write(ByteBuffer.allocate(10), 0);
+    }
+    SimulatedDisk left = disk.afterKill();
+    left.failWriteBacks();
+
+    // when
+    DataDirectory.open(left, root, new SimulatedMachine("boot")).markRunning();
+
+    // then
+    assertThat(left.list(root)).contains(RunningMarker.FILE).doesNotContain("checkpoints.tmp");
   }
 
   @Test
