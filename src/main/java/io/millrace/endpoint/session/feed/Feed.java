@@ -138,10 +138,11 @@ final class Feed {
   }
 
   private List<Outlet> outletsThat(boolean areFiltered) {
-    if (areFiltered && filteredOutlets == 0) {
-      return List.of();
+    int count = areFiltered ? filteredOutlets : outlets.size() - filteredOutlets;
+    List<Outlet> some = new ArrayList<>(count);
+    if (count == 0) {
+      return some;
     }
-    List<Outlet> some = new ArrayList<>(outlets.size());
     for (Outlet outlet : outlets) {
       if (outlet.buffer.isFiltered == areFiltered) {
         some.add(outlet);
