@@ -314,3 +314,14 @@ await should('report a gap before its start although the connection is lost firs
   await reader[Symbol.asyncIterator]().next();
   assert.deepEqual(gaps, [7n, 9n]);
 });
+
+await should('report a waiting gap that its group has committed when the connection was lost', async ({ client, welcome, tell, reconnect }) => {
+  const gaps = [];
+  const reader = client.subscribe({ topics: ['t'], group: 'g', onGap: ({ fromOffset, toOffset }) => gaps.push([fromOffset, toOffset]) });
+  welcome();
+  for (const message of [at('assigned', 1), { type: 'gap', ...stream, fromOffset: '1', toOffset: '4', cause: 'retention' }]) tell(message);
+  await reconnect();
+  for (const message of [at('assigned', 4), records(4)]) tell(message);
+  await reader[Symbol.asyncIterator]().next();
+  assert.deepEqual(gaps, [[1n, 4n]]);
+});

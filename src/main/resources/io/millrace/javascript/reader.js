@@ -85,6 +85,9 @@ export class Reader {
   /** @type {Gap[]} The gaps that the loop has to report although their connection has ended: those of changed permissions, and those before a start. */
   #lastingGaps = [];
 
+  /** @type {Map<string, Message>} The gaps that waited when a member's connection ended. The broker may have committed their ends. */
+  #droppedGaps = new Map();
+
   /** @type {(gap: Gap) => void} */
   #onGap;
 
@@ -190,20 +193,32 @@ export class Reader {
   disconnected() {
     clearTimeout(this.#retry);
     this.#isOpen = false;
-    this.#lastingGaps.push(...this.#queue.filter((message) => this.#isGapBeforeStart(message)).map(toGap));
+    for (const gap of this.#queue.filter(({ type, isDropped }) => type === 'gap' && !isDropped)) {
+      if (this.#isPassed(gap)) this.#lastingGaps.push(toGap(gap));
+      else if (this.#member) this.#droppedGaps.set(keyOf(gap), gap);
+    }
     this.#queue = [];
     if (this.#current) Object.assign(this.#current, { isDropped: true, isOfLostConnection: true });
     this.#member?.onDisconnected();
   }
 
   /**
-   * Whether a message is a gap that the position has passed already, so that the next connection would not repeat it.
-   * @param {Message} message
+   * Whether the position has passed a gap already, so that the broker would not repeat it.
+   * @param {Message} gap
    */
-  #isGapBeforeStart(message) {
-    if (message.type !== 'gap' || message.isDropped) return false;
-    const toOffset = BigInt(message.toOffset);
-    return BigInt(message.fromOffset) < toOffset && this.#positions.isBehind(keyOf(message), toOffset - 1n);
+  #isPassed(gap) {
+    const toOffset = BigInt(gap.toOffset);
+    return BigInt(gap.fromOffset) < toOffset && this.#positions.isBehind(keyOf(gap), toOffset - 1n);
+  }
+
+  /** @param {Message[]} assigned the partitions that the member has got */
+  #settleDroppedGaps(assigned) {
+    for (const key of assigned.map(keyOf)) {
+      const gap = this.#droppedGaps.get(key);
+      this.#droppedGaps.delete(key);
+      if (gap && this.#isPassed(gap)) this.#lastingGaps.push(toGap(gap));
+    }
+    this.#wake();
   }
 
   /** The records before the positions were chosen under other permissions. The stream is opened again after this. */
@@ -231,6 +246,7 @@ export class Reader {
         break;
       case 'assigned':
         this.#member?.onAssigned(message);
+        this.#settleDroppedGaps(message.positions);
         this.#begin();
         break;
       case 'partitionAncestors':
