@@ -1,13 +1,13 @@
 package io.millrace.diagnosis;
 
+import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.diagnosis.Problem.Kind;
+import io.millrace.model.ByteRates;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
-import io.millrace.model.NodeId;
-import io.millrace.model.PartitionId;
-import io.millrace.model.ByteRates;
-import io.millrace.diagnosis.Problem.Evidence;
-import io.millrace.diagnosis.Problem.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,7 +46,10 @@ public final class BusyNodes {
     List<Map.Entry<NodeId, Load>> usable =
         loads.entrySet().stream().filter(each -> nodes.contains(each.getKey())).toList();
     double mean =
-        usable.stream().mapToLong(each -> each.getValue().total().bytesPerSecond()).average().orElse(0);
+        usable.stream()
+            .mapToLong(each -> each.getValue().total().bytesPerSecond())
+            .average()
+            .orElse(0);
     return usable.stream()
         .flatMap(each -> note(image, each.getKey(), each.getValue(), mean).stream())
         .toList();
@@ -73,16 +76,22 @@ public final class BusyNodes {
             "Clients write and read %s/s on node %s, and %s/s on an average node."
                 .formatted(Quantities.bytes(total), node, Quantities.bytes(Math.round(mean))),
             isOne
-                ? "Most of that is in %s, and a partition has one leader.".formatted(first.subject())
+                ? "Most of that is in %s, and a partition has one leader."
+                    .formatted(first.subject())
                 : "Several busy partitions are on this node.",
             busiest.stream()
-                .map(each -> new Evidence(each.subject(), Quantities.bytes(each.bytesPerSecond()) + "/s"))
+                .map(
+                    each ->
+                        new Evidence(
+                            each.subject(), Quantities.bytes(each.bytesPerSecond()) + "/s"))
                 .toList(),
             isOne
                 ? "Split topic %s. If one key has most of the records, choose finer keys."
                     .formatted(first.topic().name())
                 : "Run 'millrace cluster rebalance' if its dry run shows more even traffic.",
-            isOne ? "millrace topic describe " + first.topic().name() : "millrace cluster rebalance --dry-run",
+            isOne
+                ? "millrace topic describe " + first.topic().name()
+                : "millrace cluster rebalance --dry-run",
             resources.stream().distinct().toList()));
   }
 
@@ -93,7 +102,9 @@ public final class BusyNodes {
             (id, rates) ->
                 image
                     .topic(id.topicId())
-                    .ifPresent(topic -> busiest.add(new Busy(topic, id.partition(), rates.bytesPerSecond()))));
+                    .ifPresent(
+                        topic ->
+                            busiest.add(new Busy(topic, id.partition(), rates.bytesPerSecond()))));
     busiest.sort(Comparator.comparingLong(Busy::bytesPerSecond).reversed());
     return busiest;
   }

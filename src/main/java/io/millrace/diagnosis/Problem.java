@@ -184,7 +184,9 @@ public record Problem(
     DRAINING("a node is being drained", "nodes are being drained"),
     MOVING("a topic's replicas are moving", "topics' replicas are moving"),
     UNEVEN_DISKS("a disk is much fuller than the others", "disks are much fuller than the others"),
-    BUSY_NODE("a node has much more traffic than the others", "nodes have much more traffic than the others"),
+    BUSY_NODE(
+        "a node has much more traffic than the others",
+        "nodes have much more traffic than the others"),
     DISK_UNREPORTED("balancing skips a node", "nodes are skipped by balancing"),
     SHARED_RACK("a topic is not spread over the racks", "topics are not spread over the racks"),
     LEARNER("a node is not a voter yet", "nodes are not voters yet"),
@@ -234,7 +236,8 @@ public record Problem(
               || this == DRAINING
               || this == MOVING
               || this == SHARED_RACK
-              || this == UNEVEN_DISKS || this == BUSY_NODE
+              || this == UNEVEN_DISKS
+              || this == BUSY_NODE
               || this == DISK_UNREPORTED
               || this == LEARNER
               || this == UPGRADE_PENDING

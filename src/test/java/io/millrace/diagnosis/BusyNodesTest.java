@@ -1,14 +1,14 @@
 package io.millrace.diagnosis;
 
-import io.millrace.testing.TestImage;
-import io.millrace.model.image.ClusterImage;
-import io.millrace.model.TopicId;
-import io.millrace.model.NodeId;
-import io.millrace.model.PartitionId;
-import io.millrace.model.ByteRates;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.model.ByteRates;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.testing.TestImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,8 @@ class BusyNodesTest {
   }
 
   private static List<Problem> notes(BusyNodes.Load first, BusyNodes.Load others) {
-    return BusyNodes.of(IMAGE, Map.of(new NodeId(1), first, new NodeId(2), others, new NodeId(3), others));
+    return BusyNodes.of(
+        IMAGE, Map.of(new NodeId(1), first, new NodeId(2), others, new NodeId(3), others));
   }
 
   @Test
@@ -45,14 +46,16 @@ class BusyNodesTest {
 
     // then
     assertThat(notes).singleElement().extracting(Problem::subjects).isEqualTo(List.of("node 1"));
-    assertThat(notes.getFirst().evidence().getFirst()).isEqualTo(new Evidence("partition orders 1", Quantities.bytes(4 * MB) + "/s"));
+    assertThat(notes.getFirst().evidence().getFirst())
+        .isEqualTo(new Evidence("partition orders 1", Quantities.bytes(4 * MB) + "/s"));
     assertThat(notes.getFirst().command()).isEqualTo("millrace cluster rebalance --dry-run");
     assertThat(notes.getFirst().resources()).contains(Resource.topic("orders"));
   }
 
   @Test
   void shouldAdviseASplitIfOnePartitionIsTheCause() {
-    assertThat(notes(load(MB, 40 * MB), load(MB)).getFirst().todo()).startsWith("Split topic orders.");
+    assertThat(notes(load(MB, 40 * MB), load(MB)).getFirst().todo())
+        .startsWith("Split topic orders.");
   }
 
   @Test
@@ -64,6 +67,7 @@ class BusyNodesTest {
 
   @Test
   void shouldBeSilentWhileANodeHasNotReported() {
-    assertThat(BusyNodes.of(IMAGE, Map.of(new NodeId(1), load(MB, MB), new NodeId(2), load()))).isEmpty();
+    assertThat(BusyNodes.of(IMAGE, Map.of(new NodeId(1), load(MB, MB), new NodeId(2), load())))
+        .isEmpty();
   }
 }

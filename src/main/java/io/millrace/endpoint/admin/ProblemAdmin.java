@@ -1,7 +1,5 @@
 package io.millrace.endpoint.admin;
 
-import io.millrace.diagnosis.BusyNodes;
-import io.millrace.bus.report.RateReport;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 import static io.millrace.model.access.ResourceType.GROUP;
@@ -13,8 +11,10 @@ import io.millrace.bus.report.HistoryReport;
 import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.ProblemReport;
 import io.millrace.bus.report.ProblemReport.Entry;
+import io.millrace.bus.report.RateReport;
 import io.millrace.bus.report.Reports;
 import io.millrace.bus.report.StartReport;
+import io.millrace.diagnosis.BusyNodes;
 import io.millrace.diagnosis.ClusterEvent;
 import io.millrace.diagnosis.ClusterNotes;
 import io.millrace.diagnosis.DefaultRetentionNotes;
@@ -260,7 +260,8 @@ public final class ProblemAdmin {
                 Stream.concat(
                         Stream.of(
                                 ofDisks.result(),
-                                ofSettings.result(), ofTraffic.result(),
+                                ofSettings.result(),
+                                ofTraffic.result(),
                                 DefaultRetentionNotes.ofTables(
                                     services.image(), services.settings()))
                             .flatMap(List::stream)
@@ -292,7 +293,11 @@ public final class ProblemAdmin {
         .map(
             rates -> {
               Map<NodeId, BusyNodes.Load> loads = new LinkedHashMap<>();
-              rates.byNode().forEach((node, report) -> loads.put(node, new BusyNodes.Load(report.total(), report.partitions())));
+              rates
+                  .byNode()
+                  .forEach(
+                      (node, report) ->
+                          loads.put(node, new BusyNodes.Load(report.total(), report.partitions())));
               return BusyNodes.of(services.image(), loads);
             });
   }

@@ -1,7 +1,7 @@
 package io.millrace.endpoint.session;
 
-import java.util.function.Consumer;
 import io.millrace.protocol.stream.message.ProduceRound;
+import java.util.function.Consumer;
 import org.apache.avro.Schema;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
