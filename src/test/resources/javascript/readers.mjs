@@ -261,6 +261,13 @@ await should('stop at once without a record in hand', async ({ client }) => {
   assert.equal((await next).done, true);
 });
 
+await should('stop when its stop is passed as a listener', async ({ client }) => {
+  const reader = client.subscribe({ topics: ['t'], group: 'g' });
+  const next = reader[Symbol.asyncIterator]().next();
+  await reader.stop.call(process, 'SIGTERM');
+  assert.equal((await next).done, true);
+});
+
 await should('give up a stop that its own loop awaits', async ({ client, last, welcome, tell }) => {
   const reader = client.subscribe({ topics: ['t'], group: 'g', maxPollIntervalMs: 1_000 });
   welcome();

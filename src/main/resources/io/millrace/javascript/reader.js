@@ -365,7 +365,7 @@ export class Reader {
 
   close = () => this.end(null);
 
-  stop() {
+  stop = () => {
     if (this.#isEnded || this.#stopping) return this.#stopping?.ended ?? Promise.resolve();
     let resolve = () => {};
     const ended = new Promise((done) => (resolve = () => done(undefined)));
@@ -373,7 +373,7 @@ export class Reader {
     if (this.#inHand) this.#stopping.limit = setTimeout(() => this.#giveUpStop(), this.#options.maxPollIntervalMs ?? MAX_RECORD_MS);
     else this.#commitAndClose();
     return ended;
-  }
+  };
 
   #giveUpStop() {
     console.warn('millrace: stop has given up on the record in hand; inside its loop, call stop without await');
