@@ -34,8 +34,11 @@ final class TableRows {
   /** The rows whose key is a string with a schema. Each version of that gives other bytes. */
   private final Map<String, List<RowId>> byString = new ConcurrentHashMap<>();
 
-  /** True once a key was a text, with or without a schema. */
-  private volatile boolean hasTextKeys;
+  /** The rows whose key has a schema and is no string. Others of that schema can look like one. */
+  private final Set<RowId> otherSchemaRows = ConcurrentHashMap.newKeySet();
+
+  /** True once a key had no schema. */
+  private volatile boolean hasPlainKeys;
 
   /** Applies a record with a key, and returns whether that has changed anything. */
   boolean apply(ConsumerRecord row) {
@@ -51,9 +54,10 @@ final class TableRows {
             string,
             List.of(id),
             (known, added) -> Stream.concat(known.stream(), added.stream()).toList());
-      }
-      if (string != null || !SchemaPrefix.isOfKey(row.headers(), id.key())) {
-        hasTextKeys = true;
+      } else if (SchemaPrefix.isOfKey(row.headers(), id.key())) {
+        otherSchemaRows.add(id);
+      } else {
+        hasPlainKeys = true;
       }
     }
     return true;
@@ -61,6 +65,7 @@ final class TableRows {
 
   private boolean remove(RowId id) {
     ConsumerRecord row = rows.remove(id);
+    otherSchemaRows.remove(id);
     String string = row == null ? null : stringOf(row);
     if (string != null) {
       byString.computeIfPresent(
@@ -100,7 +105,7 @@ final class TableRows {
             Stream.concat(
                 idsOf(StandardCharsets.UTF_8.encode(key)),
                 byString.getOrDefault(key, List.of()).stream()));
-    if (row.isEmpty() && !rows.isEmpty() && !hasTextKeys) {
+    if (row.isEmpty() && !otherSchemaRows.isEmpty() && !hasPlainKeys) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
           "the table's keys have a schema that is not a string; give get the bytes of your key's serde");

@@ -8,9 +8,11 @@ import io.millrace.model.StreamException;
 import io.millrace.schema.format.SchemaPrefix;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TableRowsTest {
@@ -70,7 +72,7 @@ final class TableRowsTest {
   }
 
   @Test
-  void shouldRefuseATextOnlyWhileAllKeysHaveAnotherSchema() {
+  void shouldRefuseATextOnlyWhileAllKeysHaveASchema() {
     // given
     byte[] seven = SchemaPrefix.write(1, new byte[] {14});
 
@@ -81,6 +83,25 @@ final class TableRowsTest {
     assertThatThrownBy(() -> rows.get("7")).hasMessageContaining("not a string");
     assertThat(rows.get(seven)).isPresent();
     put(0, bytes("plain"), "row");
+    assertThat(rows.get("7")).isEmpty();
+  }
+
+  /** In Avro, the number 0 is also the empty string, and the pair (1, 5) a string of one byte. */
+  @ParameterizedTest
+  @CsvSource({"00,0e", "0e,00", "020a,040a"})
+  void shouldRefuseATextAlthoughAKeyOfAnotherSchemaLooksLikeAString(String first, String second) {
+    // given
+    put(0, SchemaPrefix.write(1, HexFormat.of().parseHex(first)), "row");
+
+    // when
+    put(0, SchemaPrefix.write(1, HexFormat.of().parseHex(second)), "row");
+
+    // then
+    assertThatThrownBy(() -> rows.get("7")).hasMessageContaining("not a string");
+    put(0, SchemaPrefix.write(2, bytes(AVRO_ANN)), "row");
+    assertThat(rows.get("ann")).isPresent();
+    put(0, SchemaPrefix.write(1, HexFormat.of().parseHex(first)), null);
+    put(0, SchemaPrefix.write(1, HexFormat.of().parseHex(second)), null);
     assertThat(rows.get("7")).isEmpty();
   }
 }
