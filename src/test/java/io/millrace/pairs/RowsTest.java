@@ -51,6 +51,8 @@ class RowsTest {
               TopicSettings.FLUSH_MESSAGES,
               TopicSettings.FLUSH_MODE,
               TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE),
+          "it only moves leaders and replicas, which the simulations test",
+          List.of(Feature.HANDOVER, Feature.TRAFFIC_BALANCING),
           "it only adds a header before a batch is built",
           List.of(TopicSettings.TICKET_SUBJECT_HEADER),
           "it only refuses or undoes an operator's orders",

@@ -75,7 +75,6 @@ final class ConsoleFiles {
           "topic.js",
           "topics.js",
           "transactions.js",
-          "transactions.js",
           "ui.js",
           "users.js",
           "value.js",
