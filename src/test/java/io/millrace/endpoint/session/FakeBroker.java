@@ -518,10 +518,13 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   private ProduceReply reply(ProduceRequest request, ErrorCode refusal) {
-    ProduceRequest.Entry entry = request.entries().get(0);
+    return new ProduceReply(request.entries().stream().map(each -> append(each, refusal)).toList());
+  }
+
+  private BatchResult append(ProduceRequest.Entry entry, ErrorCode refusal) {
     if (refusal != null && refusal != ErrorCode.UNKNOWN_OUTCOME) {
       entry.batch().cancel();
-      return new ProduceReply(List.of(BatchResult.failed(refusal, "refused; nothing was written")));
+      return BatchResult.failed(refusal, "refused; nothing was written");
     }
     if (!entry.batch().take()) {
       throw new IllegalStateException("a batch was cancelled before it was answered");
@@ -530,16 +533,14 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
       Log log = logs.computeIfAbsent(entry.partition(), missing -> new Log());
       if (hasOneKey
           && entry.clientCondition().filter(at -> at.offset() != log.end - 1).isPresent()) {
-        return new ProduceReply(List.of(BatchResult.conflict("changed", log.end - 1)));
+        return BatchResult.conflict("changed", log.end - 1);
       }
       long base = log.append(entry.batch().bytes());
-      return new ProduceReply(
-          List.of(
-              refusal == ErrorCode.UNKNOWN_OUTCOME
-                  ? BatchResult.failed(refusal, "lost")
-                  : new BatchResult(ErrorCode.NONE, "", base, -1, 0, 3)));
+      return refusal == ErrorCode.UNKNOWN_OUTCOME
+          ? BatchResult.failed(refusal, "lost")
+          : new BatchResult(ErrorCode.NONE, "", base, -1, 0, 3);
     } catch (StreamException e) {
-      return new ProduceReply(List.of(BatchResult.failed(e.code(), "" + e.getMessage())));
+      return BatchResult.failed(e.code(), "" + e.getMessage());
     } finally {
       entry.batch().release();
     }
