@@ -13,7 +13,7 @@ public final class ProducerSettings {
   /** How many batches of a producer a broker remembers in each partition. */
   static final int MAX_IDEMPOTENT_IN_FLIGHT = 5;
 
-  private static final int BUFFERS_PER_HEAP = 4;
+  private static final int BUFFERS_PER_HEAP = 8;
 
   public static final Setting<String> ACKS =
       Setting.text("acks", "all")
@@ -38,7 +38,7 @@ public final class ProducerSettings {
   public static final Setting<Long> BUFFER_MEMORY =
       Setting.longInteger("buffer.memory", 33_554_432L, 1_024, Long.MAX_VALUE)
           .doc(
-              "Bytes of records that may wait to be sent or acknowledged. Unless this is set, it is at most a quarter of the heap.");
+              "Bytes of records that may wait to be sent or acknowledged. Unless this is set, it is at most an eighth of the heap.");
   public static final Setting<Integer> MAX_BLOCK_MS =
       Setting.integer("max.block.ms", 60_000, 0, Integer.MAX_VALUE)
           .doc(

@@ -81,7 +81,7 @@ class ProducerSettingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"client.id,64,16", "client.id,128,32", "client.id,4096,32", "buffer.memory,64,48"})
+  @CsvSource({"client.id,64,8", "client.id,256,32", "client.id,4096,32", "buffer.memory,64,48"})
   void shouldFitOnlyTheDefaultBufferToTheHeap(String setting, long heapMib, long bufferMib) {
     // given
     Map<String, String> given = Map.of(setting, String.valueOf(48 << 20));
