@@ -25,6 +25,7 @@ public record TableQuery(
     return new TableQuery(topic, null, null, null);
   }
 
+  /** Only the rows of these keys, which are strings. {@link #where} can test other keys' fields. */
   public TableQuery keys(@Nullable Collection<String> wanted) {
     return new TableQuery(topic, wanted == null ? null : Set.copyOf(wanted), where, select);
   }

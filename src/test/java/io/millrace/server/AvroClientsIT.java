@@ -391,6 +391,16 @@ final class AvroClientsIT {
     await(table.ready());
     assertThat(table.rows()).hasSize(1);
     assertThat(table.get("ann")).map(ConsumerRecord::valueText).contains("new");
+
+    // when a new key is given as a text, and then with its schema
+    SendCondition absent = SendCondition.keyOffset(SendCondition.ABSENT);
+    ProducerRecord encoded =
+        ProducerRecord.of("people", "bob", registry.keys(String.class), "second", Serde.text());
+    await(producer.sendIf(absent, List.of(ProducerRecord.ofText("people", "bob", "first"))));
+
+    // then
+    assertThat(await(producer.sendIf(absent, List.of(encoded))))
+        .isInstanceOf(SendOutcome.Conflict.class);
     await(millrace.close());
   }
 }

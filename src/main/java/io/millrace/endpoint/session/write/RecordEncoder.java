@@ -475,7 +475,7 @@ public final class RecordEncoder {
 
   /**
    * The bytes under which the index has a key that is given as for {@link #find}, or its tombstone.
-   * They are the given ones if those are stored, or if the key is new.
+   * They are the given ones if those are stored. A new key is encoded.
    */
   Future<ByteBuffer> storedKey(ByteBuffer key, long deadlineNanos) {
     return formsToRead(key)
@@ -490,6 +490,6 @@ public final class RecordEncoder {
                                     .among(forms, forms.usable())
                                     .findFirst()
                                     .or(() -> stored.deletedForm(forms))
-                                    .orElse(key)));
+                                    .orElse(forms.usable().getFirst())));
   }
 }
