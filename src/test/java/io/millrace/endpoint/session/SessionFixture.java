@@ -7,6 +7,7 @@ import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.bus.client.TestClients;
 import io.millrace.bus.presence.NodePresence;
+import io.millrace.bus.report.RateReport;
 import io.millrace.bus.report.StartReport;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.RequestMeters;
@@ -162,7 +163,9 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
                     (report, about) ->
                         Future.succeededFuture(
                             new NodeReports(
-                                report.equals(StartReport.NAME) ? Map.of() : reports,
+                                report.equals(StartReport.NAME) || report.equals(RateReport.NAME)
+                                    ? Map.of()
+                                    : reports,
                                 silentNodes))),
                 new BlockingTransactionFinder(broker, null, broker, TimeSource.SYSTEM),
                 null,
