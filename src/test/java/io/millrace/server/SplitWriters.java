@@ -23,7 +23,10 @@ import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.ProducePlaced;
 import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceRound;
 import io.millrace.protocol.stream.message.Produced;
+import io.millrace.protocol.stream.message.RoundBatch;
+import io.millrace.protocol.stream.message.RoundProduced;
 import io.millrace.server.KeyedRecords.Outcome;
 import io.millrace.server.KeyedRecords.Written;
 import io.netty.buffer.ByteBuf;
@@ -227,7 +230,7 @@ final class SplitWriters {
     /**
      * @param isLateRetry whether an earlier attempt is unanswered, and a split has finished since
      */
-    private record Attempt(ProducePlaced request, boolean isLateRetry) {}
+    private record Attempt(ByteBuffer batch, int partitionCount, boolean isLateRetry) {}
 
     Tap(Peer peer, Set<ByteBuffer> open) {
       this.peer = peer;
@@ -236,12 +239,23 @@ final class SplitWriters {
 
     @Override
     public void write(byte[] frame) {
-      if (decode(frame) instanceof ProducePlaced request) {
-        boolean isStale = split.topic().splits().isStale(request.getPartitionCount());
-        attempts.put(
-            request.getRequestId(), new Attempt(request, !open.add(request.getBatch()) && isStale));
+      SpecificRecord request = decode(frame);
+      if (request instanceof ProducePlaced one) {
+        onSent(one.getRequestId(), one.getBatch(), one.getPartitionCount());
+      } else if (request instanceof ProduceRound round) {
+        long requestId = round.getRequestId();
+        for (RoundBatch each : round.getBatches()) {
+          onSent(requestId++, each.getBatch(), each.getPartitionCount());
+        }
       }
       socket.write(frame);
+    }
+
+    private void onSent(long requestId, ByteBuffer batch, int partitionCount) {
+      if (partitionCount > 0) {
+        boolean isStale = split.topic().splits().isStale(partitionCount);
+        attempts.put(requestId, new Attempt(batch, partitionCount, !open.add(batch) && isStale));
+      }
     }
 
     @Override
@@ -250,8 +264,10 @@ final class SplitWriters {
       if (answer instanceof Error) {
         world.note("a producer gets %s", answer);
       }
-      if (answer instanceof Produced stored && attempts.containsKey(stored.getRequestId())) {
-        split.reach(STORED_BATCH_RETRIED, answered(stored.getRequestId()).isLateRetry);
+      if (answer instanceof Produced stored) {
+        onStored(stored.getRequestId());
+      } else if (answer instanceof RoundProduced stored) {
+        stored.getBatches().forEach(each -> onStored(each.getRequestId()));
       } else if (answer instanceof Error error && attempts.containsKey(error.getRequestId())) {
         Attempt attempt = answered(error.getRequestId());
         boolean isStale = error.getName().equals(ErrorCode.STALE_PARTITION_COUNT.name());
@@ -259,15 +275,20 @@ final class SplitWriters {
         split.reach(WRITER_FENCED, error.getName().equals(ErrorCode.SPLIT_IN_PROGRESS.name()));
         split.reach(STALE_WRITER, isStale);
         split.reach(UNSTORED_BATCH_RETRIED, isStale && attempt.isLateRetry);
-        split.reach(
-            WRITER_TWO_SPLITS_BEHIND, isStale && 4 * attempt.request.getPartitionCount() <= count);
+        split.reach(WRITER_TWO_SPLITS_BEHIND, isStale && 4 * attempt.partitionCount <= count);
       }
       peer.onFrame(frame);
     }
 
+    private void onStored(long requestId) {
+      if (attempts.containsKey(requestId)) {
+        split.reach(STORED_BATCH_RETRIED, answered(requestId).isLateRetry);
+      }
+    }
+
     private Attempt answered(long requestId) {
       Attempt attempt = attempts.remove(requestId);
-      open.remove(attempt.request.getBatch());
+      open.remove(attempt.batch);
       return attempt;
     }
 
