@@ -371,15 +371,20 @@ final class AvroClientsIT {
                         "people", "ann", registry.keys(String.class), "old", Serde.text())))
             .offset();
     List<ProducerRecord> update = List.of(ProducerRecord.ofText("people", "ann", "new"));
+    List<ProducerRecord> withSchema =
+        List.of(
+            ProducerRecord.of("people", "ann", registry.keys(String.class), "late", Serde.text()));
 
     // when
     SendOutcome asNew =
         await(producer.sendIf(SendCondition.keyOffset(SendCondition.ABSENT), update));
-    SendOutcome asRead = await(producer.sendIf(SendCondition.keyOffset(offset), update));
+    var asRead = producer.sendIf(SendCondition.keyOffset(offset), update);
+    var later = producer.sendIf(SendCondition.keyOffset(offset), withSchema);
 
     // then
     assertThat(asNew).isInstanceOf(SendOutcome.Conflict.class);
-    assertThat(asRead).isInstanceOf(SendOutcome.Written.class);
+    assertThat(await(asRead)).isInstanceOf(SendOutcome.Written.class);
+    assertThat(await(later)).isInstanceOf(SendOutcome.Conflict.class);
     assertThat(await(producer.latest("people", "ann")))
         .map(ConsumerRecord::valueText)
         .contains("new");

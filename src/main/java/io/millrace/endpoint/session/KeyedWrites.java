@@ -52,7 +52,17 @@ public final class KeyedWrites {
    */
   public void add(
       List<KeyPartitions> topics, long deadlineNanos, Future<?> done, Promise<Boolean> pass) {
-    Write write = new Write(topics, deadlineNanos, done, pass);
+    add(Future.succeededFuture(), topics, deadlineNanos, done, pass);
+  }
+
+  /** Queues a write as above, whose keys are final only once {@code keyed} has succeeded. */
+  public void add(
+      Future<?> keyed,
+      List<KeyPartitions> topics,
+      long deadlineNanos,
+      Future<?> done,
+      Promise<Boolean> pass) {
+    Write write = new Write(keyed, topics, deadlineNanos, done, pass);
     waiting.add(write);
     write.lookUp();
   }
@@ -79,6 +89,7 @@ public final class KeyedWrites {
 
   /** A write leaves the queue only between lookups, since those read the buffers of its keys. */
   private final class Write {
+    private final Future<?> keyed;
     private final List<KeyPartitions> topics;
     private final long deadlineNanos;
     private final Future<?> done;
@@ -88,7 +99,13 @@ public final class KeyedWrites {
     private boolean isOutdated;
     private LoopTimers.@Nullable Timer expiry;
 
-    Write(List<KeyPartitions> topics, long deadlineNanos, Future<?> done, Promise<Boolean> pass) {
+    Write(
+        Future<?> keyed,
+        List<KeyPartitions> topics,
+        long deadlineNanos,
+        Future<?> done,
+        Promise<Boolean> pass) {
+      this.keyed = keyed;
       this.topics = topics;
       this.deadlineNanos = deadlineNanos;
       this.done = done;
@@ -104,7 +121,8 @@ public final class KeyedWrites {
       isOutdated = isLookingUp;
       if (!isLookingUp) {
         isLookingUp = true;
-        BoundedCalls.forEach(topics, 1, keys -> keys.find(deadlineNanos))
+        keyed
+            .compose(_ -> BoundedCalls.forEach(topics, 1, keys -> keys.find(deadlineNanos)))
             .onComplete(this::onFound, this::fail);
       }
     }

@@ -104,19 +104,15 @@ public final class ConditionalRequest {
     if (message.getIfEndOffset() != null) {
       session.routing.onWriteIfEndOffset(topic, records);
     }
-    takeStoredKey(deadlineNanos)
-        .compose(
-            isRekeyed -> {
-              KeyPartitions keys =
-                  new KeyPartitions(loop, topic, isNamed ? List.of() : records, true);
-              return turn(keys, deadlineNanos, done.future())
-                  .map(
-                      isMoved -> {
-                        access.requireStill(WRITE, TOPIC, message.getTopic());
-                        PlainPart part = isMoved || isRekeyed ? onlyPart(newPart) : usual;
-                        part.require(guarded(condition, keys));
-                        return part;
-                      });
+    Future<Boolean> rekeyed = takeStoredKey(deadlineNanos);
+    KeyPartitions keys = new KeyPartitions(loop, topic, isNamed ? List.of() : records, true);
+    turn(rekeyed, keys, deadlineNanos, done.future())
+        .map(
+            isMoved -> {
+              access.requireStill(WRITE, TOPIC, message.getTopic());
+              PlainPart part = isMoved || rekeyed.result() ? onlyPart(newPart) : usual;
+              part.require(guarded(condition, keys));
+              return part;
             })
         .onSuccess(part -> producers.add(topic, part, messageId))
         .onFailure(
@@ -128,10 +124,11 @@ public final class ConditionalRequest {
   }
 
   /** Completes when the records may be passed on, with whether they were given a partition. */
-  private Future<Boolean> turn(KeyPartitions keys, long deadlineNanos, Future<?> done) {
+  private Future<Boolean> turn(
+      Future<?> rekeyed, KeyPartitions keys, long deadlineNanos, Future<?> done) {
     KeyedWrites keyed = session.streams().writes;
-    return keyed.concerns(topic)
-        ? Future.future(turn -> keyed.add(List.of(keys), deadlineNanos, done, turn))
+    return keyed.concerns(topic) || !rekeyed.succeeded()
+        ? Future.future(turn -> keyed.add(rekeyed, List.of(keys), deadlineNanos, done, turn))
         : Future.succeededFuture(false);
   }
 
