@@ -486,6 +486,7 @@ class BusPartitionClientIT {
     List<PartitionId> both = List.of(on(0), on(1));
     CompletableFuture<?> reply =
         isFetch ? fetchInSession(both, List.of()) : produce(Acks.ALL, FAR_MS, both, 10);
+    assertThat(admissionsLeft()).containsExactly(1, 1); // The requests have left by now.
     vertx
         .eventBus()
         .addOutboundInterceptor(
