@@ -56,7 +56,7 @@ in_javascript() {
   npm install --silent --no-fund --no-audit "$work"/millrace-*.tgz typescript@7
   # shellcheck disable=SC2154
   sed -n '/^```js$/,/^```$/{/^```/!p}' "$root/docs/build/http-api.md" | sed "s|'http://.*/millrace.js'|'millrace'|; s|127.0.0.1:8080|$http|; \$aexport {};" >app.mts
-  npx tsc --strict --module nodenext --target es2022 app.mts
+  npx tsc --strict --module nodenext --target esnext app.mts
   timeout 20 node app.mjs >said || [[ $? -eq 124 ]] # It would go on.
   grep '^JFK boarding$' said
 }

@@ -18,7 +18,7 @@ readonly BOOKED='3 seats, then APPEND_CONDITION_FAILED'
 export npm_config_audit=false npm_config_fund=false npm_config_loglevel=error npm_config_update_notifier=false
 
 in_node() { timeout 60 node "$@"; }
-strict_tsc() { npx --no -- tsc --strict --exactOptionalPropertyTypes --verbatimModuleSyntax --target es2022 "$@" bookings.ts; }
+strict_tsc() { npx --no -- tsc --strict --exactOptionalPropertyTypes --verbatimModuleSyntax --target esnext "$@" bookings.ts; }
 
 # install_from SPEC: in place of the package that is installed.
 install_from() {
@@ -80,7 +80,7 @@ runs_in_commonjs() {
   cp "$root"/scripts/full.d/programs/jest/client.test.js .
   for environment in node jsdom; do timeout 120 npx --no -- jest --runInBand --env="$environment"; done
   echo "import { Millrace } from 'millrace'; export const client = new Millrace('/');" >client.ts
-  npx --no -- tsc --strict --skipLibCheck --target es2022 --module nodenext --noEmit client.ts
+  npx --no -- tsc --strict --skipLibCheck --target esnext --module nodenext --noEmit client.ts
 }
 
 # shellcheck disable=SC2119  # no settings

@@ -33,7 +33,7 @@ public final class CompilerDirectives {
         "java/lang/ClassLoader.*", "jdk/internal/loader/*.*", "java/security/SecureClassLoader.*",
         "java/util/jar/*.*", "java/util/zip/ZipFile*.*", "java/net/URL.*",
         "java/net/URLStreamHandler.*", "sun/net/www/ParseUtil.*",
-        "jdk/internal/org/objectweb/asm/*.*", "jdk/internal/classfile/*.*",
+        "jdk/internal/classfile/*.*",
         "java/lang/invoke/InvokerBytecodeGenerator.*", "java/lang/invoke/MethodHandleNatives.*",
         "java/lang/invoke/MethodType.*", "java/lang/invoke/MethodType$*.*",
         "java/lang/invoke/MethodTypeForm.*", "java/lang/invoke/MemberName*.*",
@@ -47,8 +47,7 @@ public final class CompilerDirectives {
         "sun/invoke/util/VerifyAccess.*", "sun/invoke/util/BytecodeDescriptor.*",
         "sun/net/www/protocol/jar/*.*", "sun/net/util/URLUtil.*", "java/lang/Package.*",
         "java/util/zip/InflaterInputStream.*", "java/security/CodeSource.*",
-        "java/lang/invoke/MethodHandle.<init>", "java/lang/Class.descriptorString",
-        "jdk/internal/reflect/*Assembler.*"],
+        "java/lang/invoke/MethodHandle.<init>", "java/lang/Class.descriptorString"],
         c2: {Exclude: true}},
        {match: "*.*", c2: {inline: [
         "-java/util/stream/*.*", "-io/vertx/core/impl/future/*.*",
