@@ -46,7 +46,7 @@ public final class ImageApplier {
           state.balancing());
     }
     MetadataRecordApplier application = new MetadataRecordApplier(state);
-    proposal.records().forEach(record -> record.accept(application));
+    proposal.records().forEach(application::apply);
     return application.state(index, proposal.controllerTerm(), proposal.previousProposal() + 1);
   }
 
@@ -62,7 +62,7 @@ public final class ImageApplier {
     SnapshotBegun begun = (SnapshotBegun) records.get(0);
     MetadataRecordApplier application = new MetadataRecordApplier(MetadataState.empty());
     application.begin(begun);
-    records.subList(1, records.size()).forEach(record -> record.accept(application));
+    records.subList(1, records.size()).forEach(application::apply);
     return application.state(index, begun.controllerTerm(), begun.lastProposal());
   }
 

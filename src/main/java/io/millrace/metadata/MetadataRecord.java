@@ -28,136 +28,29 @@ import java.util.Optional;
  * defines its effect on the image.
  */
 public sealed interface MetadataRecord {
-  /** Calls the visitor's method for this kind of record. */
-  <R> R accept(Visitor<R> visitor);
-
-  /** One method per kind of record, so that nobody can forget one. */
-  interface Visitor<R> {
-    R on(ClusterFounded record);
-
-    R on(ControllerElected record);
-
-    R on(BrokerRegistered record);
-
-    R on(BrokerChanged record);
-
-    R on(BrokerForgotten record);
-
-    R on(VotersChanged record);
-
-    R on(MetadataVersionRaised record);
-
-    R on(TopicCreated record);
-
-    R on(TopicDeleted record);
-
-    R on(DeletedTopicsListed record);
-
-    R on(DeletedEpochsNoted record);
-
-    R on(BalanceIntentChanged record);
-
-    R on(RetentionDeclared record);
-
-    R on(TopicReplicationChanged record);
-
-    R on(TopicSettingsChanged record);
-
-    R on(GroupSettingsChanged record);
-
-    R on(BrokerSettingsChanged record);
-
-    R on(UserStored record);
-
-    R on(UserDeleted record);
-
-    R on(AclsAdded record);
-
-    R on(AclsDeleted record);
-
-    R on(KeyStored record);
-
-    R on(SubjectsDisconnected record);
-
-    R on(TopicSplit record);
-
-    R on(QuotasChanged record);
-
-    R on(LinkChanged record);
-
-    R on(LinkDeleted record);
-
-    R on(LinkFileBound record);
-
-    R on(MirrorChanged record);
-
-    R on(TierCommitted record);
-
-    R on(TierRemoved record);
-
-    R on(TierOwnerChanged record);
-
-    R on(TierFoldersChanged record);
-
-    R on(EpochsSkipped record);
-
-    R on(PartitionsAdded record);
-
-    R on(PartitionsChanged record);
-
-    R on(ProducerIdsAllocated record);
-
-    R on(SnapshotBegun record);
-  }
-
   /**
    * The cluster was initialized.
    *
    * @param metadataVersion which records its log may contain, from 1
    */
-  record ClusterFounded(String clusterId, int metadataVersion) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record ClusterFounded(String clusterId, int metadataVersion) implements MetadataRecord {}
 
   /** A controller began its term; always the first record of a term. */
-  record ControllerElected(NodeId nodeId) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record ControllerElected(NodeId nodeId) implements MetadataRecord {}
 
   /**
    * A broker registered; its incarnation starts at 1 and grows by one each time. Brokers that only
    * have a node id so far have no endpoint and are fenced. A registration is repeated with other
    * endpoints when its broker names its listeners.
    */
-  record BrokerRegistered(BrokerImage broker) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record BrokerRegistered(BrokerImage broker) implements MetadataRecord {}
 
   /** A broker was fenced, unfenced, or started or stopped being drained, in this incarnation. */
   record BrokerChanged(NodeId nodeId, long incarnation, boolean fenced, boolean draining)
-      implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+      implements MetadataRecord {}
 
   /** A fenced broker was removed from the cluster; it may register again. */
-  record BrokerForgotten(NodeId nodeId) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record BrokerForgotten(NodeId nodeId) implements MetadataRecord {}
 
   /** The voters of the metadata log changed, or the nodes that may become some; no node is both. */
   record VotersChanged(List<NodeId> voters, List<NodeId> learners) implements MetadataRecord {
@@ -165,20 +58,10 @@ public sealed interface MetadataRecord {
       voters = List.copyOf(voters);
       learners = List.copyOf(learners);
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
   }
 
   /** The metadata version was raised: all brokers can read the records of this version. */
-  record MetadataVersionRaised(int metadataVersion) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record MetadataVersionRaised(int metadataVersion) implements MetadataRecord {}
 
   /**
    * A topic was created.
@@ -209,38 +92,18 @@ public sealed interface MetadataRecord {
         boolean replicationGrows) {
       this(topicId, name, partitions, settings, replicationGrows, 0);
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
   }
 
   /** A topic was deleted. */
-  record TopicDeleted(TopicId topicId) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record TopicDeleted(TopicId topicId) implements MetadataRecord {}
 
   /** A node of a cluster told how long it would keep things, or its clock was found to be wrong. */
-  record RetentionDeclared(NodeId nodeId, NodeRetention retention) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record RetentionDeclared(NodeId nodeId, NodeRetention retention) implements MetadataRecord {}
 
   /** The ids of the topics that were deleted last, oldest first; only in snapshots. */
   record DeletedTopicsListed(List<TopicId> topicIds) implements MetadataRecord {
     public DeletedTopicsListed {
       topicIds = List.copyOf(topicIds);
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
     }
   }
 
@@ -249,23 +112,13 @@ public sealed interface MetadataRecord {
    */
   record TopicReplicationChanged(
       TopicId topicId, int replicationFactor, boolean replicationGrows, boolean placedByHand)
-      implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+      implements MetadataRecord {}
 
   /** Settings of a topic changed; an empty text resets one to its default. */
   record TopicSettingsChanged(TopicId topicId, Map<String, String> changes)
       implements MetadataRecord {
     public TopicSettingsChanged {
       changes = Map.copyOf(changes);
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
     }
   }
 
@@ -274,11 +127,6 @@ public sealed interface MetadataRecord {
       implements MetadataRecord {
     public GroupSettingsChanged {
       changes = Map.copyOf(changes);
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
     }
   }
 
@@ -292,38 +140,18 @@ public sealed interface MetadataRecord {
     public BrokerSettingsChanged {
       changes = Map.copyOf(changes);
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
   }
 
   /** A user was added, or changed as a whole. */
-  record UserStored(User user) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record UserStored(User user) implements MetadataRecord {}
 
   /** A user was deleted. */
-  record UserDeleted(String name) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record UserDeleted(String name) implements MetadataRecord {}
 
   /** ACLs were added. */
   record AclsAdded(List<Acl> acls) implements MetadataRecord {
     public AclsAdded {
       acls = List.copyOf(acls);
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
     }
   }
 
@@ -332,30 +160,15 @@ public sealed interface MetadataRecord {
     public AclsDeleted {
       acls = List.copyOf(acls);
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
   }
 
   /** The cluster got a random key, which replaces the last one of its purpose. */
-  record KeyStored(KeyPurpose purpose, ClusterKey key) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record KeyStored(KeyPurpose purpose, ClusterKey key) implements MetadataRecord {}
 
   /** Subjects were disconnected, which ends their earlier tickets. */
   record SubjectsDisconnected(List<Disconnect> disconnects) implements MetadataRecord {
     public SubjectsDisconnected {
       disconnects = List.copyOf(disconnects);
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
     }
   }
 
@@ -364,100 +177,45 @@ public sealed interface MetadataRecord {
     public QuotasChanged {
       quotas = List.copyOf(quotas);
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
   }
 
   /** A link was created, or changed as a whole. */
-  record LinkChanged(LinkImage link) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record LinkChanged(LinkImage link) implements MetadataRecord {}
 
   /** A rebalance or a growth has begun, changed or ended. */
-  record BalanceIntentChanged(BalanceIntent intent) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record BalanceIntentChanged(BalanceIntent intent) implements MetadataRecord {}
 
   /** The first leader epoch above those of all deleted topics, in a snapshot. */
-  record DeletedEpochsNoted(int nextLeaderEpoch) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record DeletedEpochsNoted(int nextLeaderEpoch) implements MetadataRecord {}
 
   /** All partitions left out so many leader epochs and partition epochs. */
-  record EpochsSkipped(int count) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record EpochsSkipped(int count) implements MetadataRecord {}
 
   /** A link's client file was first used, with these addresses. */
   record LinkFileBound(String file, List<String> addresses) implements MetadataRecord {
     public LinkFileBound {
       addresses = List.copyOf(addresses);
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
   }
 
   /** A link was deleted; no topic names it any more. */
-  record LinkDeleted(String name) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record LinkDeleted(String name) implements MetadataRecord {}
 
   /** A topic became a mirror, or its origin changed as a whole. */
-  record MirrorChanged(TopicId topicId, MirrorImage mirror) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record MirrorChanged(TopicId topicId, MirrorImage mirror) implements MetadataRecord {}
 
   /** A partition got its first or another pointer into the object store. */
-  record TierCommitted(PartitionId partition, TierPointer pointer) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record TierCommitted(PartitionId partition, TierPointer pointer) implements MetadataRecord {}
 
   /** A topic is no longer tiered: its pointers went, and their folders were released. */
-  record TierRemoved(TopicId topicId) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record TierRemoved(TopicId topicId) implements MetadataRecord {}
 
   /**
    * The cluster's right to the object store changed.
    *
    * @param leastProducerId no id below this one is allocated any more
    */
-  record TierOwnerChanged(TierOwner owner, long leastProducerId) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record TierOwnerChanged(TierOwner owner, long leastProducerId) implements MetadataRecord {}
 
   /** Folders of the object store were released; others were swept, or are in use again. */
   record TierFoldersChanged(List<String> released, List<String> forgotten)
@@ -466,11 +224,6 @@ public sealed interface MetadataRecord {
       released = List.copyOf(released);
       forgotten = List.copyOf(forgotten);
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
   }
 
   /** Partitions were added to a topic, numbered on from the existing ones. */
@@ -478,11 +231,6 @@ public sealed interface MetadataRecord {
       implements MetadataRecord {
     public PartitionsAdded {
       partitions = List.copyOf(partitions);
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
     }
   }
 
@@ -497,37 +245,17 @@ public sealed interface MetadataRecord {
     public PartitionsChanged {
       changes = List.copyOf(changes);
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
   }
 
   /** A block of producer ids was allocated to a broker: {@code count} ids from the first one. */
   record ProducerIdsAllocated(NodeId nodeId, long firstProducerId, int count)
-      implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+      implements MetadataRecord {}
 
   /** The first record of a snapshot, with the values that the other records do not contain. */
   record SnapshotBegun(
       long controllerTerm, long lastProposal, long nextProducerId, Optional<NodeId> controller)
-      implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+      implements MetadataRecord {}
 
   /** A split of a topic has begun or is finished. The children are added before the latter. */
-  record TopicSplit(TopicId topicId, TopicSplits.Split split) implements MetadataRecord {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.on(this);
-    }
-  }
+  record TopicSplit(TopicId topicId, TopicSplits.Split split) implements MetadataRecord {}
 }

@@ -61,7 +61,7 @@ import java.util.Set;
 /**
  * The replay of metadata records onto a state, one by one: those of a proposal or of a snapshot.
  */
-final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
+final class MetadataRecordApplier {
   private ClusterImage cluster;
   private long nextProducerId;
   private BalanceIntent balancing;
@@ -86,23 +86,62 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
         cluster.withVersion(index), controllerTerm, lastProposal, nextProducerId, balancing);
   }
 
-  @Override
-  public Boolean on(ClusterFounded record) {
+  /** Applies one record. */
+  void apply(MetadataRecord record) {
+    switch (record) {
+      case ClusterFounded it -> on(it);
+      case ControllerElected it -> on(it);
+      case BrokerRegistered it -> on(it);
+      case BrokerChanged it -> on(it);
+      case BrokerForgotten it -> on(it);
+      case VotersChanged it -> on(it);
+      case MetadataVersionRaised it -> on(it);
+      case TopicCreated it -> on(it);
+      case TopicDeleted it -> on(it);
+      case DeletedTopicsListed it -> on(it);
+      case DeletedEpochsNoted it -> on(it);
+      case MetadataRecord.BalanceIntentChanged it -> on(it);
+      case RetentionDeclared it -> on(it);
+      case TopicReplicationChanged it -> on(it);
+      case TopicSettingsChanged it -> on(it);
+      case GroupSettingsChanged it -> on(it);
+      case BrokerSettingsChanged it -> on(it);
+      case UserStored it -> on(it);
+      case UserDeleted it -> on(it);
+      case AclsAdded it -> on(it);
+      case AclsDeleted it -> on(it);
+      case KeyStored it -> on(it);
+      case MetadataRecord.SubjectsDisconnected it -> on(it);
+      case MetadataRecord.TopicSplit it -> on(it);
+      case QuotasChanged it -> on(it);
+      case LinkChanged it -> on(it);
+      case LinkDeleted it -> on(it);
+      case MetadataRecord.LinkFileBound it -> on(it);
+      case MirrorChanged it -> on(it);
+      case TierCommitted it -> on(it);
+      case TierRemoved it -> on(it);
+      case TierOwnerChanged it -> on(it);
+      case TierFoldersChanged it -> on(it);
+      case EpochsSkipped it -> on(it);
+      case PartitionsAdded it -> on(it);
+      case PartitionsChanged it -> on(it);
+      case ProducerIdsAllocated it -> on(it);
+      case SnapshotBegun it -> on(it);
+    }
+  }
+
+  private void on(ClusterFounded record) {
     check(cluster.metadataVersion() == 0, "the cluster is initialized twice");
     checkVersion(record.metadataVersion());
     cluster =
         cluster.withClusterId(record.clusterId()).withMetadataVersion(record.metadataVersion());
-    return true;
   }
 
-  @Override
-  public Boolean on(ControllerElected record) {
+  private void on(ControllerElected record) {
     cluster = cluster.withQuorum(cluster.quorum().withController(record.nodeId()));
-    return true;
   }
 
-  @Override
-  public Boolean on(BrokerRegistered record) {
+  private void on(BrokerRegistered record) {
     BrokerImage broker = record.broker();
     long before = cluster.lastRegistration(broker.id()).map(BrokerImage::incarnation).orElse(0L);
     boolean namesListeners =
@@ -119,11 +158,9 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
             + " after "
             + before);
     cluster = cluster.withBroker(broker);
-    return true;
   }
 
-  @Override
-  public Boolean on(BrokerChanged record) {
+  private void on(BrokerChanged record) {
     BrokerImage before =
         cluster
             .broker(record.nodeId())
@@ -136,27 +173,21 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                             + " has no incarnation "
                             + record.incarnation()));
     cluster = cluster.withBroker(before.marked(record.fenced(), record.draining()));
-    return true;
   }
 
-  @Override
-  public Boolean on(RetentionDeclared record) {
+  private void on(RetentionDeclared record) {
     check(cluster.broker(record.nodeId()).isPresent(), "there is no broker " + record.nodeId());
     cluster = cluster.withRetention(record.nodeId(), record.retention());
-    return true;
   }
 
-  @Override
-  public Boolean on(BrokerForgotten record) {
+  private void on(BrokerForgotten record) {
     check(
         cluster.broker(record.nodeId()).filter(BrokerImage::fenced).isPresent(),
         "broker " + record.nodeId() + " is forgotten, but not fenced");
     cluster = cluster.withoutBroker(record.nodeId());
-    return true;
   }
 
-  @Override
-  public Boolean on(VotersChanged record) {
+  private void on(VotersChanged record) {
     check(!record.voters().isEmpty(), "the set of voters is empty");
     check(
         Collections.disjoint(record.voters(), record.learners()),
@@ -165,11 +196,9 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
         cluster.withQuorum(
             new QuorumImage(
                 cluster.controller(), Set.copyOf(record.voters()), Set.copyOf(record.learners())));
-    return true;
   }
 
-  @Override
-  public Boolean on(MetadataVersionRaised record) {
+  private void on(MetadataVersionRaised record) {
     check(
         record.metadataVersion() > cluster.metadataVersion(),
         "version " + record.metadataVersion() + " follows version " + cluster.metadataVersion());
@@ -179,11 +208,9 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
       cluster = cluster.withDeletedTopics(DeletedTopics.NONE);
     }
     cluster = cluster.withMetadataVersion(record.metadataVersion());
-    return true;
   }
 
-  @Override
-  public Boolean on(TopicCreated record) {
+  private void on(TopicCreated record) {
     check(cluster.topic(record.topicId()).isEmpty(), "id " + record.topicId() + " is in use");
     check(
         !cluster.deletedTopics().contains(record.topicId()),
@@ -202,11 +229,9 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                 false,
                 Optional.empty(),
                 record.createdVersion()));
-    return true;
   }
 
-  @Override
-  public Boolean on(TopicDeleted record) {
+  private void on(TopicDeleted record) {
     TopicImage topic = topic(record.topicId());
     cluster = cluster.withTiers(cluster.tiers().without(topic)).withoutTopic(topic.id());
     rememberDeleted(record.topicId());
@@ -215,38 +240,30 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
           topic.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElseThrow();
       on(new DeletedEpochsNoted(last + 1));
     }
-    return true;
   }
 
-  @Override
-  public Boolean on(MetadataRecord.BalanceIntentChanged record) {
+  private void on(MetadataRecord.BalanceIntentChanged record) {
     balancing = record.intent();
-    return true;
   }
 
-  @Override
-  public Boolean on(DeletedEpochsNoted record) {
+  private void on(DeletedEpochsNoted record) {
     cluster =
         cluster.withDeletedTopics(
             cluster.deletedTopics().withEpochsBelow(record.nextLeaderEpoch()));
-    return true;
   }
 
-  @Override
-  public Boolean on(DeletedTopicsListed record) {
+  private void on(DeletedTopicsListed record) {
     for (TopicId id : record.topicIds()) {
       check(cluster.topic(id).isEmpty(), "topic " + id + " is listed as deleted, but exists");
       rememberDeleted(id);
     }
-    return true;
   }
 
   private void rememberDeleted(TopicId id) {
     cluster = cluster.withDeletedTopics(cluster.deletedTopics().with(id));
   }
 
-  @Override
-  public Boolean on(TopicReplicationChanged record) {
+  private void on(TopicReplicationChanged record) {
     TopicImage topic = topic(record.topicId());
     check(
         cluster.supports(Feature.SAFE_OPERATIONS),
@@ -267,97 +284,69 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                 topic.mirror(),
                 topic.createdVersion(),
                 topic.splits()));
-    return true;
   }
 
-  @Override
-  public Boolean on(TopicSettingsChanged record) {
+  private void on(TopicSettingsChanged record) {
     TopicImage topic = topic(record.topicId());
     replace(topic, topic.partitions(), record.changes());
-    return true;
   }
 
-  @Override
-  public Boolean on(GroupSettingsChanged record) {
+  private void on(GroupSettingsChanged record) {
     GroupImage group = cluster.group(record.groupId());
     cluster =
         cluster.withGroup(new GroupImage(group.groupId(), group.settings().with(record.changes())));
-    return true;
   }
 
-  @Override
-  public Boolean on(BrokerSettingsChanged record) {
+  private void on(BrokerSettingsChanged record) {
     record
         .node()
         .ifPresent(node -> check(cluster.broker(node).isPresent(), "there is no broker " + node));
     cluster =
         cluster.withStoredSettings(cluster.storedSettings().with(record.node(), record.changes()));
-    return true;
   }
 
-  @Override
-  public Boolean on(UserStored record) {
+  private void on(UserStored record) {
     cluster = cluster.withAccess(cluster.access().withUser(record.user()));
-    return true;
   }
 
-  @Override
-  public Boolean on(UserDeleted record) {
+  private void on(UserDeleted record) {
     cluster = cluster.withAccess(cluster.access().withoutUser(record.name()));
-    return true;
   }
 
-  @Override
-  public Boolean on(AclsAdded record) {
+  private void on(AclsAdded record) {
     cluster = cluster.withAccess(cluster.access().withAcls(record.acls()));
-    return true;
   }
 
-  @Override
-  public Boolean on(AclsDeleted record) {
+  private void on(AclsDeleted record) {
     cluster = cluster.withAccess(cluster.access().withoutAcls(record.acls()));
-    return true;
   }
 
-  @Override
-  public Boolean on(KeyStored record) {
+  private void on(KeyStored record) {
     cluster = cluster.withAccess(cluster.access().withKey(record.purpose(), record.key()));
-    return true;
   }
 
-  @Override
-  public Boolean on(MetadataRecord.SubjectsDisconnected record) {
+  private void on(MetadataRecord.SubjectsDisconnected record) {
     cluster = cluster.withDisconnects(cluster.disconnects().with(record.disconnects()));
-    return true;
   }
 
-  @Override
-  public Boolean on(QuotasChanged record) {
+  private void on(QuotasChanged record) {
     cluster = cluster.withQuotas(cluster.quotas().with(record.quotas()));
-    return true;
   }
 
-  @Override
-  public Boolean on(LinkChanged record) {
+  private void on(LinkChanged record) {
     cluster = cluster.withLink(record.link().name(), record.link());
-    return true;
   }
 
-  @Override
-  public Boolean on(MetadataRecord.LinkFileBound record) {
+  private void on(MetadataRecord.LinkFileBound record) {
     cluster = cluster.withLinkFile(record.file(), record.addresses());
-    return true;
   }
 
-  @Override
-  public Boolean on(LinkDeleted record) {
+  private void on(LinkDeleted record) {
     check(cluster.mirrorsOf(record.name()).isEmpty(), "link " + record.name() + " has mirrors");
     cluster = cluster.withLink(record.name(), null);
-    return true;
   }
 
-  @Override
-  public Boolean on(MirrorChanged record) {
+  private void on(MirrorChanged record) {
     MirrorImage mirror = record.mirror();
     check(
         mirror.state().isEnded()
@@ -365,11 +354,9 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
             : cluster.links().containsKey(mirror.link()),
         "topic " + record.topicId() + " is a mirror without a link or an end");
     cluster = cluster.withTopic(topic(record.topicId()).withMirror(mirror));
-    return true;
   }
 
-  @Override
-  public Boolean on(TierCommitted record) {
+  private void on(TierCommitted record) {
     PartitionId id = record.partition();
     check(cluster.partition(id).isPresent(), "there is no partition " + id);
     TierPointer next = record.pointer();
@@ -379,36 +366,30 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
             && next.round() >= before.round()
             && next.startOffset() >= before.startOffset(),
         "the pointer of " + id + " goes back");
-    return replace(cluster.tiers().with(id, next));
+    replace(cluster.tiers().with(id, next));
   }
 
-  @Override
-  public Boolean on(TierRemoved record) {
-    return replace(cluster.tiers().without(topic(record.topicId())));
+  private void on(TierRemoved record) {
+    replace(cluster.tiers().without(topic(record.topicId())));
   }
 
-  @Override
-  public Boolean on(TierOwnerChanged record) {
+  private void on(TierOwnerChanged record) {
     nextProducerId = Math.max(nextProducerId, record.leastProducerId());
-    return replace(cluster.tiers().withOwner(record.owner()));
+    replace(cluster.tiers().withOwner(record.owner()));
   }
 
-  @Override
-  public Boolean on(TierFoldersChanged record) {
-    return replace(cluster.tiers().withReleased(record.released(), record.forgotten()));
+  private void on(TierFoldersChanged record) {
+    replace(cluster.tiers().withReleased(record.released(), record.forgotten()));
   }
 
-  @Override
-  public Boolean on(PartitionsAdded record) {
+  private void on(PartitionsAdded record) {
     TopicImage topic = topic(record.topicId());
     List<PartitionImage> partitions = new ArrayList<>(topic.partitions());
     partitions.addAll(PartitionRules.checked(record.partitions(), partitions.size()));
     replace(topic, partitions, Map.of());
-    return true;
   }
 
-  @Override
-  public Boolean on(MetadataRecord.TopicSplit record) {
+  private void on(MetadataRecord.TopicSplit record) {
     TopicImage topic = topic(record.topicId());
     TopicSplits.Split split = record.split();
     int count = topic.partitions().size();
@@ -418,22 +399,18 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
             : count == split.parents(),
         "a split of " + split.parents() + " partitions does not fit topic " + topic.name());
     cluster = cluster.withTopic(topic.withSplit(split));
-    return true;
   }
 
-  @Override
-  public Boolean on(EpochsSkipped record) {
+  private void on(EpochsSkipped record) {
     check(record.count() > 0, record.count() + " epochs are skipped");
     for (TopicImage topic : cluster.topics()) {
       List<PartitionImage> partitions =
           topic.partitions().stream().map(each -> each.withEpochsRaisedBy(record.count())).toList();
       replace(topic, partitions, Map.of());
     }
-    return true;
   }
 
-  @Override
-  public Boolean on(PartitionsChanged record) {
+  private void on(PartitionsChanged record) {
     TopicImage topic = topic(record.topicId());
     List<PartitionImage> partitions = new ArrayList<>(topic.partitions());
     for (PartitionImage change : record.changes()) {
@@ -444,7 +421,6 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
       partitions.set(change.partition(), PartitionRules.changed(before, known(change)));
     }
     replace(topic, partitions, Map.of());
-    return true;
   }
 
   /**
@@ -459,19 +435,15 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
         : change.withEligibleLeaderReplicas(List.of());
   }
 
-  @Override
-  public Boolean on(ProducerIdsAllocated record) {
+  private void on(ProducerIdsAllocated record) {
     check(
         record.firstProducerId() == nextProducerId && record.count() > 0,
         "producer ids from " + record.firstProducerId() + " follow those to " + nextProducerId);
     nextProducerId = Math.addExact(nextProducerId, record.count());
-    return true;
   }
 
-  @Override
-  public Boolean on(SnapshotBegun record) {
+  private void on(SnapshotBegun record) {
     check(false, "SnapshotBegun is not the first record of a snapshot");
-    return true;
   }
 
   private static void checkVersion(int version) {
@@ -487,12 +459,11 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
         .orElseThrow(() -> new IllegalStateException("metadata log: there is no topic " + id));
   }
 
-  private boolean replace(TierImage tiers) {
+  private void replace(TierImage tiers) {
     check(
         cluster.supports(Feature.TIERED_STORAGE),
         "version " + cluster.metadataVersion() + " has no tiered storage");
     cluster = cluster.withTiers(tiers);
-    return true;
   }
 
   private void replace(

@@ -26,7 +26,7 @@ final class RecordDraft {
 
   void add(MetadataRecord record) {
     MetadataRecordApplier applier = new MetadataRecordApplier(state);
-    record.accept(applier);
+    applier.apply(record);
     state = applier.state(state.index(), state.controllerTerm(), state.lastProposal());
     records.add(record);
   }

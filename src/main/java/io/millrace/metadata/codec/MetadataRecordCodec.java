@@ -54,7 +54,6 @@ public final class MetadataRecordCodec {
   private static final int HEADER_BYTES = 10;
   private static final short MARKER = (short) 0xC301;
 
-  private final RecordEncoding encoding = new RecordEncoding();
   private final Map<String, Long> fingerprintsByName = new HashMap<>();
   private final Map<Long, Schema> currentByFingerprint = new HashMap<>();
 
@@ -118,7 +117,7 @@ public final class MetadataRecordCodec {
    * @param metadataVersion from 1 to that of this build
    */
   public byte[] encode(MetadataRecord record, int metadataVersion) {
-    SpecificRecordBase avro = record.accept(encoding);
+    SpecificRecordBase avro = RecordEncoding.encode(record);
     Schema current = avro.getSchema();
     Schema writer =
         metadataVersion == RELEASES.size()

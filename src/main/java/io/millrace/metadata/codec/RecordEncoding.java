@@ -56,21 +56,63 @@ import java.util.Optional;
 import org.apache.avro.specific.SpecificRecordBase;
 
 /** The conversion of metadata records to Avro records. */
-final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase> {
+final class RecordEncoding {
   private static final int NO_NODE = -1;
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.ClusterFounded record) {
+  private RecordEncoding() {}
+
+  static SpecificRecordBase encode(MetadataRecord record) {
+    return switch (record) {
+      case MetadataRecord.ClusterFounded it -> convert(it);
+      case MetadataRecord.ControllerElected it -> convert(it);
+      case MetadataRecord.BrokerRegistered it -> convert(it);
+      case MetadataRecord.BrokerChanged it -> convert(it);
+      case MetadataRecord.BrokerForgotten it -> convert(it);
+      case MetadataRecord.VotersChanged it -> convert(it);
+      case MetadataRecord.MetadataVersionRaised it -> convert(it);
+      case MetadataRecord.TopicCreated it -> convert(it);
+      case MetadataRecord.TopicDeleted it -> convert(it);
+      case MetadataRecord.DeletedTopicsListed it -> convert(it);
+      case MetadataRecord.DeletedEpochsNoted it -> convert(it);
+      case MetadataRecord.BalanceIntentChanged it -> convert(it);
+      case MetadataRecord.RetentionDeclared it -> convert(it);
+      case MetadataRecord.TopicReplicationChanged it -> convert(it);
+      case MetadataRecord.TopicSettingsChanged it -> convert(it);
+      case MetadataRecord.GroupSettingsChanged it -> convert(it);
+      case MetadataRecord.BrokerSettingsChanged it -> convert(it);
+      case MetadataRecord.UserStored it -> convert(it);
+      case MetadataRecord.UserDeleted it -> convert(it);
+      case MetadataRecord.AclsAdded it -> convert(it);
+      case MetadataRecord.AclsDeleted it -> convert(it);
+      case MetadataRecord.KeyStored it -> convert(it);
+      case MetadataRecord.SubjectsDisconnected it -> convert(it);
+      case MetadataRecord.TopicSplit it -> convert(it);
+      case MetadataRecord.QuotasChanged it -> convert(it);
+      case MetadataRecord.LinkChanged it -> convert(it);
+      case MetadataRecord.LinkDeleted it -> convert(it);
+      case MetadataRecord.LinkFileBound it -> convert(it);
+      case MetadataRecord.MirrorChanged it -> convert(it);
+      case MetadataRecord.TierCommitted it -> convert(it);
+      case MetadataRecord.TierRemoved it -> convert(it);
+      case MetadataRecord.TierOwnerChanged it -> convert(it);
+      case MetadataRecord.TierFoldersChanged it -> convert(it);
+      case MetadataRecord.EpochsSkipped it -> convert(it);
+      case MetadataRecord.PartitionsAdded it -> convert(it);
+      case MetadataRecord.PartitionsChanged it -> convert(it);
+      case MetadataRecord.ProducerIdsAllocated it -> convert(it);
+      case MetadataRecord.SnapshotBegun it -> convert(it);
+    };
+  }
+
+  private static SpecificRecordBase convert(MetadataRecord.ClusterFounded record) {
     return new ClusterFounded(record.clusterId(), record.metadataVersion());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.ControllerElected record) {
+  private static SpecificRecordBase convert(MetadataRecord.ControllerElected record) {
     return new ControllerElected(record.nodeId().value());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.BrokerRegistered record) {
+  private static SpecificRecordBase convert(MetadataRecord.BrokerRegistered record) {
     BrokerImage broker = record.broker();
     return new BrokerRegistered(
         broker.id().value(),
@@ -87,29 +129,24 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
         broker.life().id());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.BrokerChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.BrokerChanged record) {
     return new BrokerChanged(
         record.nodeId().value(), record.incarnation(), record.fenced(), record.draining());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.BrokerForgotten record) {
+  private static SpecificRecordBase convert(MetadataRecord.BrokerForgotten record) {
     return new BrokerForgotten(record.nodeId().value());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.VotersChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.VotersChanged record) {
     return new VotersChanged(numbers(record.voters()), numbers(record.learners()));
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.MetadataVersionRaised record) {
+  private static SpecificRecordBase convert(MetadataRecord.MetadataVersionRaised record) {
     return new MetadataVersionRaised(record.metadataVersion());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.TopicCreated record) {
+  private static SpecificRecordBase convert(MetadataRecord.TopicCreated record) {
     return new TopicCreated(
         record.topicId().toString(),
         record.name().value(),
@@ -119,29 +156,24 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
         record.createdVersion());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.TopicDeleted record) {
+  private static SpecificRecordBase convert(MetadataRecord.TopicDeleted record) {
     return new TopicDeleted(record.topicId().toString());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.RetentionDeclared record) {
+  private static SpecificRecordBase convert(MetadataRecord.RetentionDeclared record) {
     return new RetentionDeclared(
         record.nodeId().value(), record.retention().settings(), record.retention().clockAhead());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.BrokerSettingsChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.BrokerSettingsChanged record) {
     return new BrokerSettingsChanged(record.node().map(NodeId::value).orElse(-1), record.changes());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.DeletedTopicsListed record) {
+  private static SpecificRecordBase convert(MetadataRecord.DeletedTopicsListed record) {
     return new DeletedTopicsListed(record.topicIds().stream().map(TopicId::toString).toList());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.TopicReplicationChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.TopicReplicationChanged record) {
     return new TopicReplicationChanged(
         record.topicId().toString(),
         record.replicationFactor(),
@@ -149,18 +181,15 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
         record.placedByHand());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.TopicSettingsChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.TopicSettingsChanged record) {
     return new TopicSettingsChanged(record.topicId().toString(), record.changes());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.GroupSettingsChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.GroupSettingsChanged record) {
     return new GroupSettingsChanged(record.groupId(), record.changes());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.UserStored record) {
+  private static SpecificRecordBase convert(MetadataRecord.UserStored record) {
     User user = record.user();
     return new UserStored(
         user.name(),
@@ -177,23 +206,19 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
             .toList());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.UserDeleted record) {
+  private static SpecificRecordBase convert(MetadataRecord.UserDeleted record) {
     return new UserDeleted(record.name());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.AclsAdded record) {
+  private static SpecificRecordBase convert(MetadataRecord.AclsAdded record) {
     return new AclsAdded(aclStates(record.acls()));
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.AclsDeleted record) {
+  private static SpecificRecordBase convert(MetadataRecord.AclsDeleted record) {
     return new AclsDeleted(aclStates(record.acls()));
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.QuotasChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.QuotasChanged record) {
     return new QuotasChanged(
         record.quotas().stream()
             .map(
@@ -222,87 +247,72 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
         .toList();
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.SubjectsDisconnected record) {
+  private static SpecificRecordBase convert(MetadataRecord.SubjectsDisconnected record) {
     return new SubjectsDisconnected(
         record.disconnects().stream()
             .map(each -> new DisconnectState(each.issuer(), each.subject(), each.timeMs()))
             .toList());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.KeyStored record) {
+  private static SpecificRecordBase convert(MetadataRecord.KeyStored record) {
     return new KeyStored(
         record.purpose().name(),
         ByteBuffer.wrap(record.key().value().array()),
         record.key().previousUntilMs());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.LinkChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.LinkChanged record) {
     return LinkRecords.encode(record.link());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.LinkFileBound record) {
+  private static SpecificRecordBase convert(MetadataRecord.LinkFileBound record) {
     return new LinkFileBound(record.file(), record.addresses());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.LinkDeleted record) {
+  private static SpecificRecordBase convert(MetadataRecord.LinkDeleted record) {
     return new LinkDeleted(record.name());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.MirrorChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.MirrorChanged record) {
     return LinkRecords.encode(record.topicId(), record.mirror());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.TierCommitted record) {
+  private static SpecificRecordBase convert(MetadataRecord.TierCommitted record) {
     return TierRecords.encode(record.partition(), record.pointer());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.TierRemoved record) {
+  private static SpecificRecordBase convert(MetadataRecord.TierRemoved record) {
     return new TierRemoved(record.topicId().toString());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.TierOwnerChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.TierOwnerChanged record) {
     return TierRecords.encode(record.owner(), record.leastProducerId());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.TierFoldersChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.TierFoldersChanged record) {
     return new TierFoldersChanged(record.released(), record.forgotten());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.EpochsSkipped record) {
+  private static SpecificRecordBase convert(MetadataRecord.EpochsSkipped record) {
     return new EpochsSkipped(record.count());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.DeletedEpochsNoted record) {
+  private static SpecificRecordBase convert(MetadataRecord.DeletedEpochsNoted record) {
     return new DeletedEpochsNoted(record.nextLeaderEpoch());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.BalanceIntentChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.BalanceIntentChanged record) {
     BalanceIntent intent = record.intent();
     return new BalanceIntentChanged(
         intent.isRequested(), numbers(intent.growing()), intent.wasEnabled());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.PartitionsAdded record) {
+  private static SpecificRecordBase convert(MetadataRecord.PartitionsAdded record) {
     int first = record.partitions().isEmpty() ? 0 : record.partitions().get(0).partition();
     return new PartitionsAdded(record.topicId().toString(), first, states(record.partitions()));
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.TopicSplit record) {
+  private static SpecificRecordBase convert(MetadataRecord.TopicSplit record) {
     return new TopicSplit(
         record.topicId().toString(),
         record.split().parents(),
@@ -312,8 +322,7 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
         record.split().finishedVersion());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.PartitionsChanged record) {
+  private static SpecificRecordBase convert(MetadataRecord.PartitionsChanged record) {
     return new PartitionsChanged(
         record.topicId().toString(),
         record.changes().stream()
@@ -338,14 +347,12 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
             .toList());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.ProducerIdsAllocated record) {
+  private static SpecificRecordBase convert(MetadataRecord.ProducerIdsAllocated record) {
     return new ProducerIdsAllocated(
         record.nodeId().value(), record.firstProducerId(), record.count());
   }
 
-  @Override
-  public SpecificRecordBase on(MetadataRecord.SnapshotBegun record) {
+  private static SpecificRecordBase convert(MetadataRecord.SnapshotBegun record) {
     return new SnapshotBegun(
         record.controllerTerm(),
         record.lastProposal(),
