@@ -17,30 +17,27 @@ record StartFields(
     @Nullable String resumeToken,
     @Nullable Long lastRecords) {
   static StartFields of(StartPosition position) {
-    if (position instanceof StartPosition.Offsets given) {
-      List<StartOffset> offsets = new ArrayList<>();
-      given
-          .offsets()
-          .forEach(
-              (partition, offset) ->
-                  offsets.add(
-                      new StartOffset(partition.topic().value(), partition.partition(), offset)));
-      return new StartFields("offsets", offsets, null, null, null);
-    }
-    if (position instanceof StartPosition.Timestamp timestamp) {
-      return new StartFields("timestamp", List.of(), timestamp.timestampMs(), null, null);
-    }
-    if (position instanceof StartPosition.Resume resume) {
-      return new StartFields("resume", List.of(), null, resume.token(), null);
-    }
-    if (position instanceof StartPosition.Last last) {
-      return new StartFields("last", List.of(), null, null, last.records());
-    }
-    if (position instanceof StartPosition.Table) {
-      return new StartFields("table", List.of(), null, null, null);
-    }
-    String word = position instanceof StartPosition.Earliest ? "earliest" : "latest";
-    return new StartFields(word, List.of(), null, null, null);
+    return switch (position) {
+      case StartPosition.Offsets given -> {
+        List<StartOffset> offsets = new ArrayList<>();
+        given
+            .offsets()
+            .forEach(
+                (partition, offset) ->
+                    offsets.add(
+                        new StartOffset(partition.topic().value(), partition.partition(), offset)));
+        yield new StartFields("offsets", offsets, null, null, null);
+      }
+      case StartPosition.Timestamp timestamp ->
+          new StartFields("timestamp", List.of(), timestamp.timestampMs(), null, null);
+      case StartPosition.Resume resume ->
+          new StartFields("resume", List.of(), null, resume.token(), null);
+      case StartPosition.Last last ->
+          new StartFields("last", List.of(), null, null, last.records());
+      case StartPosition.Table _ -> new StartFields("table", List.of(), null, null, null);
+      case StartPosition.Earliest _ -> new StartFields("earliest", List.of(), null, null, null);
+      case StartPosition.Latest _ -> new StartFields("latest", List.of(), null, null, null);
+    };
   }
 
   /** Continues a subscription. A table gets a gap if it may have missed a deletion. */

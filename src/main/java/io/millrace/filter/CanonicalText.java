@@ -14,15 +14,12 @@ final class CanonicalText {
   private CanonicalText() {}
 
   static String of(Condition condition) {
-    if (condition instanceof Condition.And and) {
-      return "and" + inAnyOrder(and.parts().stream().map(CanonicalText::of));
-    } else if (condition instanceof Condition.Or or) {
-      return "or" + inAnyOrder(or.parts().stream().map(CanonicalText::of));
-    } else if (condition instanceof Condition.Not not) {
-      return "not(" + of(not.negated()) + ")";
-    }
-    Field field = ((Condition.OnField) condition).field();
-    return field.source() + of(field.path()) + testOf(condition);
+    return switch (condition) {
+      case Condition.And and -> "and" + inAnyOrder(and.parts().stream().map(CanonicalText::of));
+      case Condition.Or or -> "or" + inAnyOrder(or.parts().stream().map(CanonicalText::of));
+      case Condition.Not not -> "not(" + of(not.negated()) + ")";
+      case Condition.OnField test -> test.field().source() + of(test.field().path()) + testOf(test);
+    };
   }
 
   /** The text of a path, whose steps are names and indexes. */
@@ -32,14 +29,14 @@ final class CanonicalText {
         .collect(Collectors.joining(",", "[", "]"));
   }
 
-  private static String testOf(Condition condition) {
+  private static String testOf(Condition.OnField condition) {
     return switch (condition) {
       case Condition.In in -> "in" + inAnyOrder(in.literals().stream().map(CanonicalText::of));
       case Condition.Below below -> (below.isInclusive() ? "<=" : "<") + of(below.literal());
       case Condition.StartsWith startsWith -> "starts" + of(startsWith.prefix());
       case Condition.Like like -> "like" + quoted(like.pattern().source());
       case Condition.HasElement has -> "has" + of(has.literal());
-      default -> "null";
+      case Condition.IsNull _ -> "null";
     };
   }
 

@@ -81,32 +81,49 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
       long requestId, GroupRequest<?> request, long nowNanos, long nowMs) {
     GroupBatch batch = begin(nowNanos, nowMs);
     waiting.put(requestId, request.groupId());
-    if (shareRequests.handle(batch, requestId, request)) {
-      return end(batch);
-    } else if (request instanceof GroupRequest.CommitOffsets commit) {
-      offsetRequests.commit(batch, requestId, commit);
-    } else if (request instanceof GroupRequest.FetchOffsets fetch) {
-      offsetFetches.fetch(batch, requestId, fetch);
-    } else if (request instanceof GroupRequest.CommitInTransaction commit) {
-      transactionalCommits.commit(batch, requestId, commit);
-    } else if (request instanceof GroupRequest.WriteMarker marker) {
-      transactionalCommits.writeMarker(batch, requestId, marker);
-    } else if (request instanceof GroupRequest.FindOrigins find) {
-      batch.reply(requestId, origins.find(batch, find));
-    } else if (request instanceof GroupRequest.NoteDeliveries note) {
-      batch.reply(requestId, origins.note(batch, note));
-    } else if (request instanceof GroupRequest.DeleteOffsets delete) {
-      offsetRequests.delete(batch, requestId, delete);
-    } else if (request instanceof GroupRequest.DeleteGroup delete) {
-      deleteGroup(batch, requestId, delete);
-    } else if (request instanceof GroupRequest.Describe describe) {
-      batch.reply(requestId, reports.describe(describe.groupId()));
-    } else if (request instanceof GroupRequest.DescribeStreams describe) {
-      batch.reply(requestId, streamsRequests.describe(reports.describe(describe.groupId())));
-    } else {
-      membership(batch, requestId, request);
+    if (!shareRequests.handle(batch, requestId, request)) {
+      dispatch(batch, requestId, request);
     }
     return end(batch);
+  }
+
+  private void dispatch(GroupBatch batch, long requestId, GroupRequest<?> request) {
+    switch (request) {
+      case GroupRequest.CommitOffsets commit -> offsetRequests.commit(batch, requestId, commit);
+      case GroupRequest.FetchOffsets fetch -> offsetFetches.fetch(batch, requestId, fetch);
+      case GroupRequest.CommitInTransaction commit ->
+          transactionalCommits.commit(batch, requestId, commit);
+      case GroupRequest.WriteMarker marker ->
+          transactionalCommits.writeMarker(batch, requestId, marker);
+      case GroupRequest.FindOrigins find -> batch.reply(requestId, origins.find(batch, find));
+      case GroupRequest.NoteDeliveries note -> batch.reply(requestId, origins.note(batch, note));
+      case GroupRequest.DeleteOffsets delete -> offsetRequests.delete(batch, requestId, delete);
+      case GroupRequest.DeleteGroup delete -> deleteGroup(batch, requestId, delete);
+      case GroupRequest.Describe describe ->
+          batch.reply(requestId, reports.describe(describe.groupId()));
+      case GroupRequest.DescribeStreams describe ->
+          batch.reply(requestId, streamsRequests.describe(reports.describe(describe.groupId())));
+      case GroupRequest.Join _,
+          GroupRequest.Sync _,
+          GroupRequest.Heartbeat _,
+          GroupRequest.Leave _,
+          GroupRequest.ConsumerHeartbeat _,
+          GroupRequest.ReaderHeartbeat _,
+          GroupRequest.ReaderGroupsHeartbeat _,
+          GroupRequest.StreamsHeartbeat _,
+          GroupRequest.AwaitNews _ ->
+          membership(batch, requestId, request);
+      case GroupRequest.ShareHeartbeat _,
+          GroupRequest.OpenShareGroup _,
+          GroupRequest.NoteTake _,
+          GroupRequest.DescribeShareOffsets _,
+          GroupRequest.ResetShareOffsets _,
+          GroupRequest.DeleteShareOffsets _ ->
+          throw new IllegalStateException(
+              "a request about a share group was not handled: " + request);
+      case GroupRequest.FindAddedPartitions _ ->
+          throw new IllegalArgumentException("no node sends this request: " + request);
+    }
   }
 
   /**
@@ -138,25 +155,25 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     GroupReply refusal = growth.refuse(request);
     if (refusal != null) {
       batch.reply(requestId, refusal);
-    } else if (request instanceof GroupRequest.Join join) {
-      consumerRequests.deleteEmptyGroup(batch, join.groupId());
-      classicRequests.join(batch, requestId, join);
-    } else if (request instanceof GroupRequest.Sync sync) {
-      classicRequests.sync(batch, requestId, sync);
-    } else if (request instanceof GroupRequest.Heartbeat heartbeat) {
-      classicRequests.heartbeat(batch, requestId, heartbeat);
-    } else if (request instanceof GroupRequest.Leave leave) {
-      classicRequests.leave(batch, requestId, leave);
-    } else if (request instanceof GroupRequest.ConsumerHeartbeat heartbeat) {
-      consumerRequests.heartbeat(batch, requestId, heartbeat, Optional.empty());
-    } else if (request instanceof GroupRequest.BoundHeartbeat of) {
-      consumerRequests.heartbeat(batch, requestId, of.heartbeat(), Optional.of(of.reader()));
-    } else if (request instanceof GroupRequest.StreamsHeartbeat heartbeat) {
-      streamsRequests.heartbeat(batch, requestId, heartbeat);
-    } else if (request instanceof GroupRequest.AwaitNews await) {
-      consumerRequests.awaitNews(batch, requestId, await);
-    } else {
-      throw new IllegalArgumentException("not a membership request: " + request);
+      return;
+    }
+    switch (request) {
+      case GroupRequest.Join join -> {
+        consumerRequests.deleteEmptyGroup(batch, join.groupId());
+        classicRequests.join(batch, requestId, join);
+      }
+      case GroupRequest.Sync sync -> classicRequests.sync(batch, requestId, sync);
+      case GroupRequest.Heartbeat heartbeat ->
+          classicRequests.heartbeat(batch, requestId, heartbeat);
+      case GroupRequest.Leave leave -> classicRequests.leave(batch, requestId, leave);
+      case GroupRequest.ConsumerHeartbeat heartbeat ->
+          consumerRequests.heartbeat(batch, requestId, heartbeat, Optional.empty());
+      case GroupRequest.BoundHeartbeat of ->
+          consumerRequests.heartbeat(batch, requestId, of.heartbeat(), Optional.of(of.reader()));
+      case GroupRequest.StreamsHeartbeat heartbeat ->
+          streamsRequests.heartbeat(batch, requestId, heartbeat);
+      case GroupRequest.AwaitNews await -> consumerRequests.awaitNews(batch, requestId, await);
+      default -> throw new IllegalArgumentException("not a membership request: " + request);
     }
   }
 
@@ -236,14 +253,16 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   @Override
   public void replayTransaction(TransactionEntry<GroupRecord> entry) {
     producers.replay(entry);
-    if (entry instanceof TransactionEntry.End<GroupRecord> end) {
-      offsets.replayEnd(end.producerId(), end.isCommit());
-    } else if (entry instanceof TransactionEntry.Pending<GroupRecord> pending) {
-      for (GroupRecord record : pending.records()) {
-        if (!(record instanceof GroupRecord.OffsetCommitted committed)) {
-          throw new IllegalStateException("a transaction has " + record);
+    switch (entry) {
+      case TransactionEntry.End<GroupRecord> end ->
+          offsets.replayEnd(end.producerId(), end.isCommit());
+      case TransactionEntry.Pending<GroupRecord> pending -> {
+        for (GroupRecord record : pending.records()) {
+          if (!(record instanceof GroupRecord.OffsetCommitted committed)) {
+            throw new IllegalStateException("a transaction has " + record);
+          }
+          offsets.replayPending(entry.producerId(), committed);
         }
-        offsets.replayPending(entry.producerId(), committed);
       }
     }
   }

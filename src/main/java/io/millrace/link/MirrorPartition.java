@@ -211,15 +211,16 @@ public final class MirrorPartition {
       phase = new Uncompared();
     }
     try {
-      if (reply instanceof SourceReply.Fetched fetched) {
-        onFetched(fetched);
-      } else if (reply instanceof SourceReply.EpochEnded ended) {
-        return onEpochEnded(ended);
-      } else if (reply instanceof SourceReply.OutOfRange range) {
-        onOutOfRange(range.logStartOffset());
-      } else if (reply instanceof SourceReply.Failed failed) {
-        setCause(failed.cause(), failed.reason());
-        return false;
+      switch (reply) {
+        case SourceReply.Fetched fetched -> onFetched(fetched);
+        case SourceReply.EpochEnded ended -> {
+          return onEpochEnded(ended);
+        }
+        case SourceReply.OutOfRange range -> onOutOfRange(range.logStartOffset());
+        case SourceReply.Failed failed -> {
+          setCause(failed.cause(), failed.reason());
+          return false;
+        }
       }
       return true;
     } catch (StreamException e) {

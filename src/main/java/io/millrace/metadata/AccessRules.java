@@ -79,21 +79,17 @@ final class AccessRules {
 
   RuleResult<Integer> change(ClusterImage cluster, AccessChange change) {
     AccessImage now = cluster.access();
-    if (change instanceof AccessChange.StoreUser store) {
-      return storeUser(now, store);
-    } else if (change instanceof AccessChange.DeleteVerifiers delete) {
-      return deleteVerifiers(now, delete);
-    } else if (change instanceof AccessChange.AddAcls add) {
-      return addAcls(now, add.acls());
-    } else if (change instanceof AccessChange.ChangeQuotas quotas) {
-      return changeQuotas(cluster.quotas(), quotas.quotas());
-    } else if (change instanceof AccessChange.RenewTicketKey renew) {
-      return renewTicketKey(now, renew.previousUntilMs());
-    }
-    List<Acl> deleted =
-        ((AccessChange.DeleteAcls) change)
-            .acls().stream().distinct().filter(now.acls()::contains).toList();
-    return granted(deleted.size(), new AclsDeleted(deleted));
+    return switch (change) {
+      case AccessChange.StoreUser store -> storeUser(now, store);
+      case AccessChange.DeleteVerifiers delete -> deleteVerifiers(now, delete);
+      case AccessChange.AddAcls add -> addAcls(now, add.acls());
+      case AccessChange.ChangeQuotas quotas -> changeQuotas(cluster.quotas(), quotas.quotas());
+      case AccessChange.RenewTicketKey renew -> renewTicketKey(now, renew.previousUntilMs());
+      case AccessChange.DeleteAcls delete -> {
+        List<Acl> deleted = delete.acls().stream().distinct().filter(now.acls()::contains).toList();
+        yield granted(deleted.size(), new AclsDeleted(deleted));
+      }
+    };
   }
 
   private RuleResult<Integer> storeUser(AccessImage now, AccessChange.StoreUser store) {

@@ -202,12 +202,14 @@ final class PartitionRequestRules {
     private final List<PartitionResult> results = new ArrayList<>();
 
     void add(ClusterImage image, PartitionId id, PartitionDecision decision) {
-      if (decision instanceof PartitionDecision.Refused refused) {
-        results.add(new PartitionResult(id, refused.error(), refused.reason()));
-      } else if (decision instanceof PartitionDecision.Changed changed) {
-        TopicImage topic = image.topic(id.topicId()).orElseThrow();
-        changes.add(topic, topic.partitions().get(id.partition()), changed.now());
-        results.add(PartitionResult.done(id));
+      switch (decision) {
+        case PartitionDecision.Refused refused ->
+            results.add(new PartitionResult(id, refused.error(), refused.reason()));
+        case PartitionDecision.Changed changed -> {
+          TopicImage topic = image.topic(id.topicId()).orElseThrow();
+          changes.add(topic, topic.partitions().get(id.partition()), changed.now());
+          results.add(PartitionResult.done(id));
+        }
       }
     }
 

@@ -100,30 +100,20 @@ final class FollowerRole {
     if (step instanceof FollowerStep.Append && answer.isComparison()) {
       step = compare(batches);
     }
-    if (step instanceof FollowerStep.Append) {
-      tail.clear(); // The leader has no batch to compare, or is of an earlier release.
-      return append(answer, batches);
-    }
-    if (step instanceof FollowerStep.TruncateTo truncate) {
-      return truncate(truncate.offset(), divergence);
-    }
-    if (step instanceof FollowerStep.SetAsideFrom lost) {
-      return truncate(lost.offset(), Cut.LOST_BY_LEADER);
-    }
-    if (step instanceof FollowerStep.StartOverAt startOver) {
-      return new Result.Next(
-          startOverAt(startOver.offset(), ByteBuffer.allocate(0), Cut.LEFT_BEHIND));
-    }
-    if (step instanceof FollowerStep.Broken broken) {
-      return new Result.Broken(broken.reason());
-    }
-    if (step instanceof FollowerStep.CopyAnew anew) {
-      return awaitNewCopy(anew.reason());
-    }
-    return new Result.Next(
-        step instanceof FollowerStep.Retry retry
-            ? new FollowerAction.BackOff(retry.reason())
-            : new FollowerAction.Fetch());
+    return switch (step) {
+      case FollowerStep.Append _ -> {
+        tail.clear(); // The leader has no batch to compare, or is of an earlier release.
+        yield append(answer, batches);
+      }
+      case FollowerStep.TruncateTo truncate -> truncate(truncate.offset(), divergence);
+      case FollowerStep.SetAsideFrom lost -> truncate(lost.offset(), Cut.LOST_BY_LEADER);
+      case FollowerStep.StartOverAt startOver ->
+          new Result.Next(startOverAt(startOver.offset(), ByteBuffer.allocate(0), Cut.LEFT_BEHIND));
+      case FollowerStep.Broken broken -> new Result.Broken(broken.reason());
+      case FollowerStep.CopyAnew anew -> awaitNewCopy(anew.reason());
+      case FollowerStep.Retry retry -> new Result.Next(new FollowerAction.BackOff(retry.reason()));
+      case FollowerStep.Ignore _ -> new Result.Next(new FollowerAction.Fetch());
+    };
   }
 
   /** Compares the leader's batch with the last one here; a full reply has no room for it. */

@@ -108,42 +108,53 @@ final class PartitionAppender {
         partition
             .log()
             .append(batch, partition.leaderEpoch(), originInLog(origin), check, prepared);
-    if (outcome instanceof AppendOutcome.Appended appended) {
-      if (ids != null) {
-        ids.onAppended(appended);
+    switch (outcome) {
+      case AppendOutcome.Appended appended -> {
+        index(batch, appended, ids);
+        if (origin.isMarker()) {
+          gate.onMarker(ended(batch, origin));
+        }
+        partition.onAppended(appended.lastOffset(), sizeBytes);
+        boolean isSynced = SyncedBatches.includes(batch, batch.position());
+        if (isSynced) {
+          partition.flush().awaitUpTo(appended.lastOffset() + 1);
+        }
+        answer(
+            acks,
+            isSynced,
+            appended.lastOffset(),
+            success(appended.baseOffset(), appended.logAppendTimeMs()),
+            listener);
+        partition.onLocalEnd(current);
+        partition.replicaWatchers().onCommitted(sizeBytes);
       }
-      KeyIndex keys = partition.keyIndex();
-      if (keys != null) {
-        keys.onAppended(batch, appended.baseOffset(), appended.lastOffset() + 1);
+      case AppendOutcome.Duplicate original ->
+          answerDuplicate(batch, acks, original, current, listener);
+      case AppendOutcome.Repeated first -> answerOnceCommitted(first, listener);
+      case AppendOutcome.Conflict conflict ->
+          listener.onProduced(BatchResult.conflict(conflict.reason(), conflict.actualOffset()));
+      case AppendOutcome.Refused wrong -> {
+        listener.onProduced(
+            unlessStale(BatchResult.failed(wrong.error(), wrong.reason(), wrong.recordErrors())));
+        partition.checkHealth();
       }
-      if (origin.isMarker()) {
-        gate.onMarker(ended(batch, origin));
+      case AppendOutcome.Unverified _ -> {
+        return false;
       }
-      partition.onAppended(appended.lastOffset(), sizeBytes);
-      boolean isSynced = SyncedBatches.includes(batch, batch.position());
-      if (isSynced) {
-        partition.flush().awaitUpTo(appended.lastOffset() + 1);
-      }
-      answer(
-          acks,
-          isSynced,
-          appended.lastOffset(),
-          success(appended.baseOffset(), appended.logAppendTimeMs()),
-          listener);
-      partition.onLocalEnd(current);
-      partition.replicaWatchers().onCommitted(sizeBytes);
-    } else if (outcome instanceof AppendOutcome.Duplicate original) {
-      answerDuplicate(batch, acks, original, current, listener);
-    } else if (outcome instanceof AppendOutcome.Repeated first) {
-      answerOnceCommitted(first, listener);
-    } else if (outcome instanceof AppendOutcome.Conflict conflict) {
-      listener.onProduced(BatchResult.conflict(conflict.reason(), conflict.actualOffset()));
-    } else if (outcome instanceof AppendOutcome.Refused wrong) {
-      listener.onProduced(
-          unlessStale(BatchResult.failed(wrong.error(), wrong.reason(), wrong.recordErrors())));
-      partition.checkHealth();
     }
-    return !(outcome instanceof AppendOutcome.Unverified);
+    return true;
+  }
+
+  /** Enters an appended batch into the message ids and the key index, where there are such. */
+  private void index(
+      ByteBuffer batch, AppendOutcome.Appended appended, MessageIds.@Nullable Check ids) {
+    if (ids != null) {
+      ids.onAppended(appended);
+    }
+    KeyIndex keys = partition.keyIndex();
+    if (keys != null) {
+      keys.onAppended(batch, appended.baseOffset(), appended.lastOffset() + 1);
+    }
   }
 
   /**

@@ -151,31 +151,29 @@ public final class PartitionReader {
 
   /** Turns the outcome of a read, or of a cold read's task, into the result. */
   public ReadResult finishRead(ReadOutcome outcome) {
-    if (outcome instanceof ReadOutcome.Batches batches) {
-      return ready(ErrorCode.NONE, "", Optional.of(batches.slice()));
-    }
-    if (outcome instanceof ReadOutcome.Pending pending) {
-      return ready(ErrorCode.NONE, pending.reason(), Optional.empty());
-    }
-    if (outcome instanceof ReadOutcome.Unreadable unreadable) {
-      return ready(ErrorCode.STORAGE_ERROR, unreadable.reason(), Optional.empty());
-    }
-    if (outcome instanceof ReadOutcome.OutOfRange range) {
-      if (partition.tier().keepsHistory() && range.logStartOffset() > partition.logStartOffset()) {
-        return ready(ErrorCode.OFFSET_NOT_AVAILABLE, PartitionTier.MOVED, Optional.empty());
+    return switch (outcome) {
+      case ReadOutcome.Batches batches -> ready(ErrorCode.NONE, "", Optional.of(batches.slice()));
+      case ReadOutcome.Pending pending -> ready(ErrorCode.NONE, pending.reason(), Optional.empty());
+      case ReadOutcome.Unreadable unreadable ->
+          ready(ErrorCode.STORAGE_ERROR, unreadable.reason(), Optional.empty());
+      case ReadOutcome.OutOfRange range -> {
+        if (partition.tier().keepsHistory()
+            && range.logStartOffset() > partition.logStartOffset()) {
+          yield ready(ErrorCode.OFFSET_NOT_AVAILABLE, PartitionTier.MOVED, Optional.empty());
+        }
+        String reason =
+            "the log holds offsets " + range.logStartOffset() + " to " + range.logEndOffset();
+        yield ready(ErrorCode.OFFSET_OUT_OF_RANGE, reason, Optional.empty());
       }
-      String reason =
-          "the log holds offsets " + range.logStartOffset() + " to " + range.logEndOffset();
-      return ready(ErrorCode.OFFSET_OUT_OF_RANGE, reason, Optional.empty());
-    }
-    if (outcome instanceof ReadOutcome.Damaged damaged) {
-      partition.checkHealth();
-      // Another replica takes over the leadership.
-      return partition.repair().isDamaged()
-          ? ready(ErrorCode.NOT_LEADER_OR_FOLLOWER, damaged.reason(), Optional.empty())
-          : ready(ErrorCode.STORAGE_ERROR, damaged.reason(), Optional.empty());
-    }
-    return ready(ErrorCode.NONE, "", Optional.empty());
+      case ReadOutcome.Damaged damaged -> {
+        partition.checkHealth();
+        // Another replica takes over the leadership.
+        yield partition.repair().isDamaged()
+            ? ready(ErrorCode.NOT_LEADER_OR_FOLLOWER, damaged.reason(), Optional.empty())
+            : ready(ErrorCode.STORAGE_ERROR, damaged.reason(), Optional.empty());
+      }
+      case ReadOutcome.Nothing _, ReadOutcome.Cold _ -> ready(ErrorCode.NONE, "", Optional.empty());
+    };
   }
 
   private ReadResult ready(ErrorCode error, String reason, Optional<RecordSlice> slice) {

@@ -78,14 +78,16 @@ public final class SchemaCoordinator implements Coordinator<SchemaRecord, Schema
   /** Replays what a tool that copies topics has written in a transaction. */
   @Override
   public void replayTransaction(TransactionEntry<SchemaRecord> entry) {
-    if (entry instanceof TransactionEntry.Pending<SchemaRecord> pending) {
-      openTransactions
-          .computeIfAbsent(pending.producerId(), id -> new ArrayList<>())
-          .addAll(pending.records());
-    } else if (entry instanceof TransactionEntry.End<SchemaRecord> end) {
-      List<SchemaRecord> ended = openTransactions.remove(end.producerId());
-      if (ended != null && end.isCommit()) {
-        ended.forEach(this::replay);
+    switch (entry) {
+      case TransactionEntry.Pending<SchemaRecord> pending ->
+          openTransactions
+              .computeIfAbsent(pending.producerId(), id -> new ArrayList<>())
+              .addAll(pending.records());
+      case TransactionEntry.End<SchemaRecord> end -> {
+        List<SchemaRecord> ended = openTransactions.remove(end.producerId());
+        if (ended != null && end.isCommit()) {
+          ended.forEach(this::replay);
+        }
       }
     }
   }

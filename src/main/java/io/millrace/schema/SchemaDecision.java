@@ -36,24 +36,28 @@ final class SchemaDecision {
 
   SchemaReply decide(SchemaRequest request) {
     try {
-      if (request instanceof SchemaRequest.Register register) {
-        return register(register);
-      } else if (request instanceof SchemaRequest.Delete delete) {
-        return SchemaReply.deleted(delete.permanent() ? remove(delete) : delete(delete));
-      } else if (request instanceof SchemaRequest.SetConfig set) {
-        requireWritable(set.subject());
-        SchemaValue value =
-            set.config() == null
-                ? null
-                : new SchemaValue.Config(set.config(), config(set).validates());
-        put(SchemaKey.of(Kind.CONFIG, set.subject()), value);
-      } else if (request instanceof SchemaRequest.SetValidation set) {
-        requireWritable(set.subject());
-        put(
-            SchemaKey.of(Kind.CONFIG, set.subject()),
-            new SchemaValue.Config(config(set).config(), set.validates()));
-      } else if (request instanceof SchemaRequest.SetMode set) {
-        setMode(set);
+      switch (request) {
+        case SchemaRequest.Register register -> {
+          return register(register);
+        }
+        case SchemaRequest.Delete delete -> {
+          return SchemaReply.deleted(delete.permanent() ? remove(delete) : delete(delete));
+        }
+        case SchemaRequest.SetConfig set -> {
+          requireWritable(set.subject());
+          SchemaValue value =
+              set.config() == null
+                  ? null
+                  : new SchemaValue.Config(set.config(), config(set).validates());
+          put(SchemaKey.of(Kind.CONFIG, set.subject()), value);
+        }
+        case SchemaRequest.SetValidation set -> {
+          requireWritable(set.subject());
+          put(
+              SchemaKey.of(Kind.CONFIG, set.subject()),
+              new SchemaValue.Config(config(set).config(), set.validates()));
+        }
+        case SchemaRequest.SetMode set -> setMode(set);
       }
       return SchemaReply.DONE;
     } catch (SchemaException e) {

@@ -258,20 +258,20 @@ public final class SchemaImage {
     SchemaValue value = record.value();
     if (!foreignKeys.allow(record)) {
       return known;
-    } else if (value == null) {
-      return known.without(key);
-    } else if (value instanceof SchemaVersion version) {
-      return known.withVersion(key.subject(), key.version(), version);
-    } else if (value instanceof SchemaValue.Config config) {
-      return known.withSettings(configs.with(key.subject(), config), modes);
-    } else if (value instanceof SchemaValue.Mode mode) {
-      return known.withSettings(configs, modes.with(key.subject(), mode.mode()));
-    } else if (value instanceof SchemaValue.DeletedVersions deleted) {
-      return known.withDeletedVersions(key.subject(), deleted.lastVersion());
     }
-    SchemaValue.HighestIds highest = (SchemaValue.HighestIds) value;
-    return new SchemaImage(
-        subjects, ids.withHighest(highest.byContext()), configs, modes, known.foreignKeys);
+    return switch (value) {
+      case SchemaVersion version -> known.withVersion(key.subject(), key.version(), version);
+      case SchemaValue.Config config ->
+          known.withSettings(configs.with(key.subject(), config), modes);
+      case SchemaValue.Mode mode ->
+          known.withSettings(configs, modes.with(key.subject(), mode.mode()));
+      case SchemaValue.DeletedVersions deleted ->
+          known.withDeletedVersions(key.subject(), deleted.lastVersion());
+      case SchemaValue.HighestIds highest ->
+          new SchemaImage(
+              subjects, ids.withHighest(highest.byContext()), configs, modes, known.foreignKeys);
+      case null -> known.without(key);
+    };
   }
 
   private SchemaImage without(SchemaKey key) {

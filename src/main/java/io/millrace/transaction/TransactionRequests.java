@@ -64,27 +64,29 @@ final class TransactionRequests {
 
   void handle(TransactionBatch batch, long requestId, TransactionRequest<?> request) {
     TransactionValue value = batch.find(request.transactionalId());
-    if (request instanceof TransactionRequest.Describe) {
-      batch.reply(requestId, describe(value));
-    } else if (request instanceof InitProducerId init) {
-      initProducerId(batch, requestId, init, value);
-    } else if (value == null) {
-      refuse(
-          batch,
-          requestId,
-          request,
-          ErrorCode.INVALID_PRODUCER_ID_MAPPING,
-          "the transactional id is unknown or has expired; begin with InitProducerId");
-    } else if (request instanceof EndTransaction end) {
-      end(batch, requestId, end, value);
-    } else if (request instanceof AddPartitions add) {
-      if (isAccepted(batch, requestId, request, add.producer(), value)) {
-        addPartitions(batch, requestId, add, value);
+    switch (request) {
+      case TransactionRequest.Describe _ -> batch.reply(requestId, describe(value));
+      case InitProducerId init -> initProducerId(batch, requestId, init, value);
+      case EndTransaction end when value != null -> end(batch, requestId, end, value);
+      case AddPartitions add when value != null -> {
+        if (isAccepted(batch, requestId, request, add.producer(), value)) {
+          addPartitions(batch, requestId, add, value);
+        }
       }
-    } else if (request instanceof VerifyPartition verify) {
-      if (isAccepted(batch, requestId, request, verify.producer(), value)) {
-        verifyPartition(batch, requestId, verify, value);
+      case VerifyPartition verify when value != null -> {
+        if (isAccepted(batch, requestId, request, verify.producer(), value)) {
+          verifyPartition(batch, requestId, verify, value);
+        }
       }
+      case EndTransaction _, AddPartitions _, VerifyPartition _ ->
+          refuse(
+              batch,
+              requestId,
+              request,
+              ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+              "the transactional id is unknown or has expired; begin with InitProducerId");
+      case TransactionRequest.ListTransactions _ ->
+          throw new IllegalArgumentException("not about one transactional id: " + request);
     }
   }
 

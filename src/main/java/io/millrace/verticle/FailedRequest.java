@@ -24,62 +24,66 @@ public final class FailedRequest {
   /** The reply; empty for a request without one. */
   public static Optional<ShardReply> reply(ShardRequest request) {
     long id = request.correlationId();
-    if (request instanceof ShardRequest.Append append) {
-      return Optional.of(
-          new ShardReply.Appended(
-              id, append.entries().stream().map(FailedRequest::appended).toList()));
-    }
-    if (request instanceof ShardRequest.SessionRead inSession) {
-      return reply(inSession.read());
-    }
-    if (request instanceof ShardRequest.Read read) {
-      ReadResult failed = ReadResult.failed(ERROR, ERROR.sentence());
-      return Optional.of(
-          new ShardReply.ReadDone(id, read.entries().stream().map(e -> failed).toList(), false));
-    }
-    if (request instanceof ShardRequest.FindOffsets find) {
-      OffsetResult failed = OffsetResult.failed(ERROR, ERROR.sentence());
-      return Optional.of(
-          new ShardReply.OffsetsFound(id, find.entries().stream().map(e -> failed).toList()));
-    }
-    if (request instanceof ShardRequest.FindKeys find) {
-      KeyResult failed = KeyResult.failed(ERROR, ERROR.sentence());
-      return Optional.of(
-          new ShardReply.KeysFound(id, find.partitions().stream().map(e -> failed).toList()));
-    }
-    if (request instanceof ShardRequest.ListKeys list) {
-      KeyPage failed = KeyPage.failed(ERROR, ERROR.sentence());
-      return Optional.of(
-          new ShardReply.KeysListed(id, list.partitions().stream().map(e -> failed).toList()));
-    }
-    if (request instanceof ShardRequest.ReadRows read) {
-      RowBatches failed = RowBatches.failed(ERROR, ERROR.sentence());
-      return Optional.of(
-          new ShardReply.RowsRead(id, read.entries().stream().map(e -> failed).toList()));
-    }
-    if (request instanceof ShardRequest.DescribeLogs describe) {
-      LogsReply.Result failed = LogsReply.Result.failed(ERROR, ERROR.sentence());
-      return Optional.of(
-          new ShardReply.LogsDescribed(
-              id, describe.partitions().stream().map(e -> failed).toList()));
-    }
-    if (request instanceof ShardRequest.Share share) {
-      return Optional.of(
-          new ShardReply.Shared(
-              id,
-              share.request().entries().stream()
-                  .map(e -> ShareResult.failed(e, ERROR, ERROR.sentence()))
-                  .toList()));
-    }
-    if (request instanceof ShardRequest.InspectShares inspect) {
-      ShareStatus failed = ShareStatus.failed(ERROR, ERROR.sentence());
-      return Optional.of(
-          new ShardReply.SharesInspected(id, inspect.entries().stream().map(e -> failed).toList()));
-    }
-    if (request instanceof ShardRequest.DeleteRecords) {
-      return Optional.of(new ShardReply.RecordsDeleted(id, ERROR, ERROR.sentence(), -1));
-    }
-    return Optional.empty();
+    return switch (request) {
+      case ShardRequest.Append append ->
+          Optional.of(
+              new ShardReply.Appended(
+                  id, append.entries().stream().map(FailedRequest::appended).toList()));
+      case ShardRequest.SessionRead inSession -> reply(inSession.read());
+      case ShardRequest.Read read -> {
+        ReadResult failed = ReadResult.failed(ERROR, ERROR.sentence());
+        yield Optional.of(
+            new ShardReply.ReadDone(id, read.entries().stream().map(e -> failed).toList(), false));
+      }
+      case ShardRequest.FindOffsets find -> {
+        OffsetResult failed = OffsetResult.failed(ERROR, ERROR.sentence());
+        yield Optional.of(
+            new ShardReply.OffsetsFound(id, find.entries().stream().map(e -> failed).toList()));
+      }
+      case ShardRequest.FindKeys find -> {
+        KeyResult failed = KeyResult.failed(ERROR, ERROR.sentence());
+        yield Optional.of(
+            new ShardReply.KeysFound(id, find.partitions().stream().map(e -> failed).toList()));
+      }
+      case ShardRequest.ListKeys list -> {
+        KeyPage failed = KeyPage.failed(ERROR, ERROR.sentence());
+        yield Optional.of(
+            new ShardReply.KeysListed(id, list.partitions().stream().map(e -> failed).toList()));
+      }
+      case ShardRequest.ReadRows read -> {
+        RowBatches failed = RowBatches.failed(ERROR, ERROR.sentence());
+        yield Optional.of(
+            new ShardReply.RowsRead(id, read.entries().stream().map(e -> failed).toList()));
+      }
+      case ShardRequest.DescribeLogs describe -> {
+        LogsReply.Result failed = LogsReply.Result.failed(ERROR, ERROR.sentence());
+        yield Optional.of(
+            new ShardReply.LogsDescribed(
+                id, describe.partitions().stream().map(e -> failed).toList()));
+      }
+      case ShardRequest.Share share ->
+          Optional.of(
+              new ShardReply.Shared(
+                  id,
+                  share.request().entries().stream()
+                      .map(e -> ShareResult.failed(e, ERROR, ERROR.sentence()))
+                      .toList()));
+      case ShardRequest.InspectShares inspect -> {
+        ShareStatus failed = ShareStatus.failed(ERROR, ERROR.sentence());
+        yield Optional.of(
+            new ShardReply.SharesInspected(
+                id, inspect.entries().stream().map(e -> failed).toList()));
+      }
+      case ShardRequest.DeleteRecords _ ->
+          Optional.of(new ShardReply.RecordsDeleted(id, ERROR, ERROR.sentence(), -1));
+      case ShardRequest.Joined _,
+          ShardRequest.Follow _,
+          ShardRequest.EndSession _,
+          ShardRequest.Forget _,
+          ShardRequest.SievedRead _,
+          ShardRequest.ChangeSieve _ ->
+          Optional.empty();
+    };
   }
 
   private static BatchResult appended(ProduceRequest.Entry entry) {

@@ -52,48 +52,49 @@ final class PeerRequests {
   }
 
   void handle(ShardRequest request) {
-    if (request instanceof ShardRequest.Append append) {
-      append(append);
-    } else if (request instanceof ShardRequest.Read read) {
-      read(read);
-    } else if (request instanceof ShardRequest.SievedRead read) {
-      sieved.read(read);
-    } else if (request instanceof ShardRequest.ChangeSieve change) {
-      sieved.change(change.change());
-    } else if (request instanceof ShardRequest.Forget forget) {
-      sieved.forget(Caller.of(forget));
-      PartitionClient.Waiting forgotten = waiting.remove(Caller.of(forget));
-      if (forgotten != null) {
-        forgotten.cancel();
+    switch (request) {
+      case ShardRequest.Append append -> append(append);
+      case ShardRequest.Read read -> read(read);
+      case ShardRequest.SievedRead read -> sieved.read(read);
+      case ShardRequest.ChangeSieve change -> sieved.change(change.change());
+      case ShardRequest.Forget forget -> {
+        sieved.forget(Caller.of(forget));
+        PartitionClient.Waiting forgotten = waiting.remove(Caller.of(forget));
+        if (forgotten != null) {
+          forgotten.cancel();
+        }
       }
-    } else if (request instanceof ShardRequest.FindOffsets find) {
-      find(find);
-    } else if (request instanceof ShardRequest.FindKeys find) {
-      find(find);
-    } else if (request instanceof ShardRequest.ListKeys list) {
-      keys.list(
-              list.partitions(),
-              list.prefix(),
-              list.after(),
-              list.limit(),
-              list.imageVersion(),
-              list.deadlineNanos())
-          .onSuccess(pages -> reply(list, new ShardReply.KeysListed(list.correlationId(), pages)));
-    } else if (request instanceof ShardRequest.ReadRows read) {
-      keys.read(read.entries(), read.maxBytes(), read.imageVersion(), read.deadlineNanos())
-          .onSuccess(rows -> reply(read, new ShardReply.RowsRead(read.correlationId(), rows)));
-    } else if (request instanceof ShardRequest.DeleteRecords delete) {
-      delete(delete);
-    } else if (request instanceof ShardRequest.DescribeLogs describe) {
-      describe(describe);
-    } else if (request instanceof ShardRequest.Share share) {
-      share(share);
-    } else if (request instanceof ShardRequest.InspectShares inspect) {
-      shares
-          .inspect(inspect.groupId(), inspect.entries(), inspect.deadlineNanos())
-          .onSuccess(
-              found ->
-                  reply(inspect, new ShardReply.SharesInspected(inspect.correlationId(), found)));
+      case ShardRequest.FindOffsets find -> find(find);
+      case ShardRequest.FindKeys find -> find(find);
+      case ShardRequest.ListKeys list ->
+          keys.list(
+                  list.partitions(),
+                  list.prefix(),
+                  list.after(),
+                  list.limit(),
+                  list.imageVersion(),
+                  list.deadlineNanos())
+              .onSuccess(
+                  pages -> reply(list, new ShardReply.KeysListed(list.correlationId(), pages)));
+      case ShardRequest.ReadRows read ->
+          keys.read(read.entries(), read.maxBytes(), read.imageVersion(), read.deadlineNanos())
+              .onSuccess(rows -> reply(read, new ShardReply.RowsRead(read.correlationId(), rows)));
+      case ShardRequest.DeleteRecords delete -> delete(delete);
+      case ShardRequest.DescribeLogs describe -> describe(describe);
+      case ShardRequest.Share share -> share(share);
+      case ShardRequest.InspectShares inspect ->
+          shares
+              .inspect(inspect.groupId(), inspect.entries(), inspect.deadlineNanos())
+              .onSuccess(
+                  found ->
+                      reply(
+                          inspect, new ShardReply.SharesInspected(inspect.correlationId(), found)));
+      case ShardRequest.Joined _,
+          ShardRequest.SessionRead _,
+          ShardRequest.Follow _,
+          ShardRequest.EndSession _ ->
+          throw new IllegalArgumentException(
+              "not for a node's gateway: " + request.getClass().getSimpleName());
     }
   }
 

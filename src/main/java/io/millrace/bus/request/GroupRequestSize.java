@@ -15,41 +15,54 @@ public final class GroupRequestSize {
 
   public static long bytes(GroupRequest<?> request) {
     long size = OBJECT_BYTES + request.groupId().length();
-    if (request instanceof GroupRequest.Join join) {
-      for (GroupRequest.Protocol protocol : join.protocols()) {
-        size += OBJECT_BYTES + protocol.name().length() + protocol.metadata().size();
+    switch (request) {
+      case GroupRequest.Join join -> {
+        for (GroupRequest.Protocol protocol : join.protocols()) {
+          size += OBJECT_BYTES + protocol.name().length() + protocol.metadata().size();
+        }
       }
-    } else if (request instanceof GroupRequest.Sync sync) {
-      for (OpaqueBytes assignment : sync.assignments().values()) {
-        size += 2 * OBJECT_BYTES + assignment.size();
+      case GroupRequest.Sync sync -> {
+        for (OpaqueBytes assignment : sync.assignments().values()) {
+          size += 2 * OBJECT_BYTES + assignment.size();
+        }
       }
-    } else if (request instanceof GroupRequest.Leave leave) {
-      size += OBJECT_BYTES * leave.members().size();
-    } else if (request instanceof GroupRequest.ConsumerHeartbeat heartbeat) {
-      size += heartbeatBytes(heartbeat);
-    } else if (request instanceof GroupRequest.BoundHeartbeat heartbeat) {
-      size += OBJECT_BYTES + heartbeatBytes(heartbeat.heartbeat());
-    } else if (request instanceof GroupRequest.StreamsHeartbeat heartbeat) {
-      size += streamsBytes(heartbeat);
-    } else if (request instanceof GroupRequest.ShareHeartbeat heartbeat) {
-      size += OBJECT_BYTES * sizeOf(heartbeat.subscribedTopicNames());
-    } else if (request instanceof GroupRequest.ResetShareOffsets reset) {
-      size += OBJECT_BYTES * reset.startOffsets().size();
-    } else if (request instanceof GroupRequest.CommitOffsets commit) {
-      for (GroupRequest.OffsetCommit offset : commit.offsets()) {
-        size += OBJECT_BYTES + offset.metadata().length();
+      case GroupRequest.Leave leave -> size += OBJECT_BYTES * leave.members().size();
+      case GroupRequest.ConsumerHeartbeat heartbeat -> size += heartbeatBytes(heartbeat);
+      case GroupRequest.ReaderHeartbeat bound ->
+          size += OBJECT_BYTES + heartbeatBytes(bound.heartbeat());
+      case GroupRequest.ReaderGroupsHeartbeat bound ->
+          size += OBJECT_BYTES + heartbeatBytes(bound.heartbeat());
+      case GroupRequest.StreamsHeartbeat heartbeat -> size += streamsBytes(heartbeat);
+      case GroupRequest.ShareHeartbeat heartbeat ->
+          size += OBJECT_BYTES * sizeOf(heartbeat.subscribedTopicNames());
+      case GroupRequest.ResetShareOffsets reset ->
+          size += OBJECT_BYTES * reset.startOffsets().size();
+      case GroupRequest.CommitOffsets commit -> {
+        for (GroupRequest.OffsetCommit offset : commit.offsets()) {
+          size += OBJECT_BYTES + offset.metadata().length();
+        }
       }
-    } else if (request instanceof GroupRequest.CommitInTransaction commit) {
-      size += bytes(commit.commit()) + commit.transactionalId().length();
-    } else if (request instanceof GroupRequest.FetchOffsets fetch) {
-      size += OBJECT_BYTES * sizeOf(fetch.partitions());
-    } else if (request instanceof GroupRequest.FindOrigins find) {
-      size += OBJECT_BYTES * (find.topics().size() + find.partitions().size() + find.ends().size());
-      size += find.pattern().length();
-    } else if (request instanceof GroupRequest.NoteDeliveries note) {
-      size += OBJECT_BYTES * note.partitions().size();
-    } else if (request instanceof GroupRequest.DeleteOffsets delete) {
-      size += OBJECT_BYTES * delete.partitions().size();
+      case GroupRequest.CommitInTransaction commit ->
+          size += bytes(commit.commit()) + commit.transactionalId().length();
+      case GroupRequest.FetchOffsets fetch -> size += OBJECT_BYTES * sizeOf(fetch.partitions());
+      case GroupRequest.FindOrigins find -> {
+        size +=
+            OBJECT_BYTES * (find.topics().size() + find.partitions().size() + find.ends().size());
+        size += find.pattern().length();
+      }
+      case GroupRequest.NoteDeliveries note -> size += OBJECT_BYTES * note.partitions().size();
+      case GroupRequest.DeleteOffsets delete -> size += OBJECT_BYTES * delete.partitions().size();
+      case GroupRequest.Heartbeat _,
+          GroupRequest.DescribeStreams _,
+          GroupRequest.AwaitNews _,
+          GroupRequest.FindAddedPartitions _,
+          GroupRequest.DeleteGroup _,
+          GroupRequest.OpenShareGroup _,
+          GroupRequest.NoteTake _,
+          GroupRequest.DescribeShareOffsets _,
+          GroupRequest.DeleteShareOffsets _,
+          GroupRequest.Describe _,
+          GroupRequest.WriteMarker _ -> {}
     }
     return size;
   }

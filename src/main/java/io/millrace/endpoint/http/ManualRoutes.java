@@ -57,12 +57,10 @@ final class ManualRoutes implements HttpRoutes {
         .executeBlocking(() -> read(name, isCompressed))
         .onSuccess(
             found -> {
-              if (found instanceof File file) {
-                send(context, name, file, isCompressed);
-              } else if (found instanceof Elsewhere page) {
-                redirect(context, page.location());
-              } else {
-                refuse(context, name, (Missing) found);
+              switch (found) {
+                case File file -> send(context, name, file, isCompressed);
+                case Elsewhere page -> redirect(context, page.location());
+                case Missing missing -> refuse(context, name, missing);
               }
             })
         .onFailure(context::fail);

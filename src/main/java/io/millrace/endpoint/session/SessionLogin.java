@@ -114,12 +114,10 @@ public final class SessionLogin {
   }
 
   private void onReply(LoginReply reply) {
-    if (reply instanceof LoginReply.Challenge challenge) {
-      send(challenge.data(), false, 0);
-    } else if (reply instanceof LoginReply.LoggedIn right) {
-      onLoggedIn(right);
-    } else if (reply instanceof LoginReply.Refused refused) {
-      refuse(refused.code(), refused.reason());
+    switch (reply) {
+      case LoginReply.Challenge challenge -> send(challenge.data(), false, 0);
+      case LoginReply.LoggedIn right -> onLoggedIn(right);
+      case LoginReply.Refused refused -> refuse(refused.code(), refused.reason());
     }
   }
 

@@ -29,22 +29,18 @@ final class DurableRaftState {
       new TreeMap<>();
 
   void apply(RaftRecord record) {
-    if (record instanceof RaftRecord.Self newSelf) {
-      self = newSelf;
-    } else if (record instanceof RaftRecord.InitialMembers initial) {
-      initialMembers = initial;
-    } else if (record instanceof RaftRecord.Term newTerm) {
-      term = newTerm;
-    } else if (record instanceof RaftRecord.Entry entry) {
-      entries.put(entry.entry().getIndex(), entry.entry());
-    } else if (record instanceof RaftRecord.Chunk chunk) {
-      snapshots
-          .computeIfAbsent(chunk.chunk().getIndex(), index -> new TreeMap<>())
-          .put(chunk.chunk().getSnapshotChunkIndex(), chunk.chunk());
-    } else if (record instanceof RaftRecord.EntriesTruncated truncated) {
-      entries.tailMap(truncated.fromIndex(), true).clear();
-    } else if (record instanceof RaftRecord.ChunksDeleted deleted) {
-      snapshots.remove(deleted.snapshotIndex());
+    switch (record) {
+      case RaftRecord.Self newSelf -> self = newSelf;
+      case RaftRecord.InitialMembers initial -> initialMembers = initial;
+      case RaftRecord.Term newTerm -> term = newTerm;
+      case RaftRecord.Entry entry -> entries.put(entry.entry().getIndex(), entry.entry());
+      case RaftRecord.Chunk chunk ->
+          snapshots
+              .computeIfAbsent(chunk.chunk().getIndex(), index -> new TreeMap<>())
+              .put(chunk.chunk().getSnapshotChunkIndex(), chunk.chunk());
+      case RaftRecord.EntriesTruncated truncated ->
+          entries.tailMap(truncated.fromIndex(), true).clear();
+      case RaftRecord.ChunksDeleted deleted -> snapshots.remove(deleted.snapshotIndex());
     }
   }
 

@@ -36,11 +36,17 @@ public final class MetadataFetchWire {
 
   public static byte[] encode(MetadataSource.Fetched fetched) {
     RaftBytesWriter out = new RaftBytesWriter().int8(VERSION);
-    if (fetched instanceof MetadataSource.Entries entries) {
-      out.int8(ENTRIES).int64(entries.firstIndex()).int32(entries.proposals().size());
-      entries.proposals().forEach(out::bytes);
-    } else if (fetched instanceof MetadataSource.SnapshotPart part) {
-      out.int8(PART).int64(part.index()).int32(part.part()).int32(part.parts()).bytes(part.bytes());
+    switch (fetched) {
+      case MetadataSource.Entries entries -> {
+        out.int8(ENTRIES).int64(entries.firstIndex()).int32(entries.proposals().size());
+        entries.proposals().forEach(out::bytes);
+      }
+      case MetadataSource.SnapshotPart part ->
+          out.int8(PART)
+              .int64(part.index())
+              .int32(part.part())
+              .int32(part.parts())
+              .bytes(part.bytes());
     }
     return out.toBytes();
   }

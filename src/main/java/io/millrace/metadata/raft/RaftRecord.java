@@ -59,20 +59,14 @@ sealed interface RaftRecord {
   /** The record's bytes. */
   default byte[] toBytes() {
     RaftBytesWriter out = new RaftBytesWriter();
-    if (this instanceof Self self) {
-      out.int8(1).member(self.member()).bool(self.votes());
-    } else if (this instanceof InitialMembers initial) {
-      out.int8(2).view(initial.view());
-    } else if (this instanceof Term term) {
-      out.int8(3).int32(term.term()).member(term.votedFor());
-    } else if (this instanceof Entry entry) {
-      out.int8(4).entry(entry.entry());
-    } else if (this instanceof Chunk chunk) {
-      out.int8(5).chunk(chunk.chunk());
-    } else if (this instanceof EntriesTruncated truncated) {
-      out.int8(6).int64(truncated.fromIndex());
-    } else if (this instanceof ChunksDeleted deleted) {
-      out.int8(7).int64(deleted.snapshotIndex());
+    switch (this) {
+      case Self self -> out.int8(1).member(self.member()).bool(self.votes());
+      case InitialMembers initial -> out.int8(2).view(initial.view());
+      case Term term -> out.int8(3).int32(term.term()).member(term.votedFor());
+      case Entry entry -> out.int8(4).entry(entry.entry());
+      case Chunk chunk -> out.int8(5).chunk(chunk.chunk());
+      case EntriesTruncated truncated -> out.int8(6).int64(truncated.fromIndex());
+      case ChunksDeleted deleted -> out.int8(7).int64(deleted.snapshotIndex());
     }
     return out.toBytes();
   }

@@ -46,24 +46,25 @@ final class SchemaValueCodec {
 
   JsonNode write(String subject, SchemaValue value) {
     ObjectNode json = mapper.createObjectNode();
-    if (value instanceof SchemaVersion version) {
-      writeVersion(version, json);
-    } else if (value instanceof SchemaValue.Config config) {
-      String level = config.config().compatibilityLevel();
-      json.put("compatibilityLevel", level.isEmpty() ? null : level);
-      if (config.config().normalize()) {
-        json.put("normalize", true);
+    switch (value) {
+      case SchemaVersion version -> writeVersion(version, json);
+      case SchemaValue.Config config -> {
+        String level = config.config().compatibilityLevel();
+        json.put("compatibilityLevel", level.isEmpty() ? null : level);
+        if (config.config().normalize()) {
+          json.put("normalize", true);
+        }
+        if (config.validates() != null) {
+          json.put(VALIDATES, config.validates());
+        }
       }
-      if (config.validates() != null) {
-        json.put(VALIDATES, config.validates());
+      case SchemaValue.Mode mode -> json.put("mode", mode.mode().name());
+      case SchemaValue.DeletedVersions deleted ->
+          json.put("subject", subject).put("version", deleted.lastVersion());
+      case SchemaValue.HighestIds highest -> {
+        ObjectNode ids = json.putObject(HIGHEST_IDS);
+        highest.byContext().forEach(ids::put);
       }
-    } else if (value instanceof SchemaValue.Mode mode) {
-      json.put("mode", mode.mode().name());
-    } else if (value instanceof SchemaValue.DeletedVersions deleted) {
-      json.put("subject", subject).put("version", deleted.lastVersion());
-    } else if (value instanceof SchemaValue.HighestIds highest) {
-      ObjectNode ids = json.putObject(HIGHEST_IDS);
-      highest.byContext().forEach(ids::put);
     }
     return json;
   }

@@ -137,13 +137,16 @@ final class ControllerClient implements ControllerChannel {
   }
 
   private void onReply(Request request, NodeId from, ControllerReply reply) {
-    if (reply instanceof ControllerReply.Answered answered) {
-      // A heartbeat that asked a busy node first could come too late for the lease.
-      hint = Optional.of(from);
-      request.promise().tryComplete(answered.result());
-    } else if (reply instanceof ControllerReply.Refused refused) {
-      hint = refused.controller();
-      onError(request, new StreamException(refused.error(), refused.reason()));
+    switch (reply) {
+      case ControllerReply.Answered answered -> {
+        // A heartbeat that asked a busy node first could come too late for the lease.
+        hint = Optional.of(from);
+        request.promise().tryComplete(answered.result());
+      }
+      case ControllerReply.Refused refused -> {
+        hint = refused.controller();
+        onError(request, new StreamException(refused.error(), refused.reason()));
+      }
     }
   }
 

@@ -89,15 +89,17 @@ final class CommitQueue<R, T> {
       append(batch, result.records(), nowMs);
     }
     for (TransactionEntry<R> entry : result.transactions()) {
-      if (entry instanceof TransactionEntry.Pending<R> pending && !pending.records().isEmpty()) {
-        QueuedBatch<T> batch =
-            batchOf(
-                entry.producerId(),
-                entry.producerEpoch(),
-                () -> QueuedBatch.of(pending, limits.compression()));
-        append(batch, pending.records(), nowMs);
-      } else if (entry instanceof TransactionEntry.End<R> end) {
-        unsent.add(QueuedBatch.of(end, nowMs));
+      switch (entry) {
+        case TransactionEntry.Pending<R> pending when pending.records().isEmpty() -> {}
+        case TransactionEntry.Pending<R> pending -> {
+          QueuedBatch<T> batch =
+              batchOf(
+                  entry.producerId(),
+                  entry.producerEpoch(),
+                  () -> QueuedBatch.of(pending, limits.compression()));
+          append(batch, pending.records(), nowMs);
+        }
+        case TransactionEntry.End<R> end -> unsent.add(QueuedBatch.of(end, nowMs));
       }
     }
     releaseWithLast(result);

@@ -112,23 +112,26 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
     if (cancelled) {
       return;
     }
-    if (chunk instanceof CoordinatorLog.Records<R> records) {
-      recordCount += records.recordCount();
-      unknownCount += records.unknownCount();
-      replay(records, 0);
-    } else if (chunk instanceof CoordinatorLog.End<R> end) {
-      releaseSlot();
-      listener.onLoaded(new Loaded<>(coordinator, end, startOffset, recordCount, unknownCount));
-    } else if (chunk instanceof CoordinatorLog.Gone<R> gone) {
-      // The log start has moved past the read position: start again with an empty coordinator.
-      coordinator.close();
-      coordinator = factory.get();
-      recordCount = 0;
-      unknownCount = 0;
-      startOffset = gone.logStartOffset();
-      readFrom(startOffset);
-    } else if (chunk instanceof CoordinatorLog.Unreadable<R> unreadable) {
-      fail(unreadable.reason());
+    switch (chunk) {
+      case CoordinatorLog.Records<R> records -> {
+        recordCount += records.recordCount();
+        unknownCount += records.unknownCount();
+        replay(records, 0);
+      }
+      case CoordinatorLog.End<R> end -> {
+        releaseSlot();
+        listener.onLoaded(new Loaded<>(coordinator, end, startOffset, recordCount, unknownCount));
+      }
+      case CoordinatorLog.Gone<R> gone -> {
+        // The log start has moved past the read position: start again with an empty coordinator.
+        coordinator.close();
+        coordinator = factory.get();
+        recordCount = 0;
+        unknownCount = 0;
+        startOffset = gone.logStartOffset();
+        readFrom(startOffset);
+      }
+      case CoordinatorLog.Unreadable<R> unreadable -> fail(unreadable.reason());
     }
   }
 

@@ -106,27 +106,30 @@ final class FollowerReplyHandler {
     if (partition.replication().takeRefilled()) {
       hosted.storeRepaired();
     }
-    if (next instanceof FollowerAction.Truncate truncate) {
-      hosted.truncate(truncate, whenDone);
-      return Next.BUSY;
-    }
-    if (next instanceof FollowerAction.Delete delete) {
-      hosted.delete(delete.task());
-      return Next.FETCH;
-    }
-    if (next instanceof FollowerAction.BackOff backOff) {
-      LOGGER.debug(
-          "delaying the next replica fetch: topic={} partition={} cause={}",
-          partition.name().topic(),
-          partition.name().partition(),
-          backOff.reason());
-      return Next.BACK_OFF;
-    }
-    if (next instanceof FollowerAction.Fetch && hosted.hasStartFailed()) {
-      hosted.delete(() -> true);
-      return Next.BACK_OFF;
-    }
-    return next instanceof FollowerAction.Stop ? Next.STOP : Next.FETCH;
+    return switch (next) {
+      case FollowerAction.Truncate truncate -> {
+        hosted.truncate(truncate, whenDone);
+        yield Next.BUSY;
+      }
+      case FollowerAction.Delete delete -> {
+        hosted.delete(delete.task());
+        yield Next.FETCH;
+      }
+      case FollowerAction.BackOff backOff -> {
+        LOGGER.debug(
+            "delaying the next replica fetch: topic={} partition={} cause={}",
+            partition.name().topic(),
+            partition.name().partition(),
+            backOff.reason());
+        yield Next.BACK_OFF;
+      }
+      case FollowerAction.Fetch _ when hosted.hasStartFailed() -> {
+        hosted.delete(() -> true);
+        yield Next.BACK_OFF;
+      }
+      case FollowerAction.Fetch _ -> Next.FETCH;
+      case FollowerAction.Stop _ -> Next.STOP;
+    };
   }
 
   static ReplicaReply answer(ReplicaFetchReply.Result result, int lastFetchedEpoch) {

@@ -84,15 +84,19 @@ final class DeletionHandler {
 
   private void finish(
       HostedPartition hosted, ShardRequest.DeleteRecords request, RecordDeletion deletion) {
-    if (deletion instanceof RecordDeletion.Refused refused) {
-      pending.answer(request, refused.error(), refused.reason(), -1);
-      return;
-    } else if (deletion instanceof RecordDeletion.ByPointer first) {
-      long offset = first.logStartOffset();
-      hosted.partition().tier().commitStart(offset, error -> onCommitted(request, offset, error));
-      return;
+    switch (deletion) {
+      case RecordDeletion.Refused refused ->
+          pending.answer(request, refused.error(), refused.reason(), -1);
+      case RecordDeletion.ByPointer first -> {
+        long offset = first.logStartOffset();
+        hosted.partition().tier().commitStart(offset, error -> onCommitted(request, offset, error));
+      }
+      case RecordDeletion.Raised raised -> storeStart(hosted, request, raised.logStartOffset());
     }
-    long logStartOffset = ((RecordDeletion.Raised) deletion).logStartOffset();
+  }
+
+  private void storeStart(
+      HostedPartition hosted, ShardRequest.DeleteRecords request, long logStartOffset) {
     Partition partition = hosted.partition();
     flushes.onDeleted(hosted);
     hosted.maintain(

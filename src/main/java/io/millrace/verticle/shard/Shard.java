@@ -252,35 +252,27 @@ final class Shard {
   }
 
   private void dispatch(ShardRequest request) {
-    if (request instanceof ShardRequest.Append append) {
-      appends.handle(append);
-    } else if (request instanceof ShardRequest.Read read) {
-      reads.handle(read, null);
-    } else if (request instanceof ShardRequest.SessionRead read) {
-      reads.handle(read.read(), sessions.update(read));
-    } else if (request instanceof ShardRequest.Follow follow) {
-      standingReads.handle(follow);
-    } else if (request instanceof ShardRequest.EndSession end) {
-      sessions.end(end);
-    } else if (request instanceof ShardRequest.Forget forget) {
-      reads.forget(forget);
-      shares.forget(forget);
-    } else if (request instanceof ShardRequest.Share share) {
-      shares.handle(share);
-    } else if (request instanceof ShardRequest.InspectShares inspect) {
-      shares.handle(inspect);
-    } else if (request instanceof ShardRequest.FindOffsets find) {
-      offsets.handle(find);
-    } else if (request instanceof ShardRequest.FindKeys find) {
-      keys.handle(find);
-    } else if (request instanceof ShardRequest.ListKeys list) {
-      rows.handle(list);
-    } else if (request instanceof ShardRequest.ReadRows read) {
-      rows.handle(read);
-    } else if (request instanceof ShardRequest.DeleteRecords delete) {
-      deletions.handle(delete);
-    } else if (request instanceof ShardRequest.DescribeLogs describe) {
-      descriptions.handle(describe);
+    switch (request) {
+      case ShardRequest.Append append -> appends.handle(append);
+      case ShardRequest.Read read -> reads.handle(read, null);
+      case ShardRequest.SessionRead read -> reads.handle(read.read(), sessions.update(read));
+      case ShardRequest.Follow follow -> standingReads.handle(follow);
+      case ShardRequest.EndSession end -> sessions.end(end);
+      case ShardRequest.Forget forget -> {
+        reads.forget(forget);
+        shares.forget(forget);
+      }
+      case ShardRequest.Share share -> shares.handle(share);
+      case ShardRequest.InspectShares inspect -> shares.handle(inspect);
+      case ShardRequest.FindOffsets find -> offsets.handle(find);
+      case ShardRequest.FindKeys find -> keys.handle(find);
+      case ShardRequest.ListKeys list -> rows.handle(list);
+      case ShardRequest.ReadRows read -> rows.handle(read);
+      case ShardRequest.DeleteRecords delete -> deletions.handle(delete);
+      case ShardRequest.DescribeLogs describe -> descriptions.handle(describe);
+      case ShardRequest.Joined _, ShardRequest.SievedRead _, ShardRequest.ChangeSieve _ ->
+          throw new IllegalArgumentException(
+              "not for a shard's handlers: " + request.getClass().getSimpleName());
     }
   }
 

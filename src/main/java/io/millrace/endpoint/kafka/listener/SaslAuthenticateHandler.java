@@ -46,19 +46,21 @@ final class SaslAuthenticateHandler extends ApiHandler<SaslAuthenticateRequestDa
   }
 
   private void answer(KafkaCall call, LoginReply reply) {
-    if (reply instanceof LoginReply.Challenge challenge) {
-      call.answer(new SaslAuthenticateResponseData().setAuthBytes(challenge.data().array()));
-    } else if (reply instanceof LoginReply.LoggedIn done) {
-      if (call.connection().onLoggedIn(done.identity())) {
-        call.answer(
-            new SaslAuthenticateResponseData()
-                .setAuthBytes(done.data().array())
-                .setSessionLifetimeMs(call.connection().login().validForMs()));
-      } else {
-        refuse(call, Errors.SASL_AUTHENTICATION_FAILED, ClientLogins.ANOTHER_USER);
+    switch (reply) {
+      case LoginReply.Challenge challenge ->
+          call.answer(new SaslAuthenticateResponseData().setAuthBytes(challenge.data().array()));
+      case LoginReply.LoggedIn done -> {
+        if (call.connection().onLoggedIn(done.identity())) {
+          call.answer(
+              new SaslAuthenticateResponseData()
+                  .setAuthBytes(done.data().array())
+                  .setSessionLifetimeMs(call.connection().login().validForMs()));
+        } else {
+          refuse(call, Errors.SASL_AUTHENTICATION_FAILED, ClientLogins.ANOTHER_USER);
+        }
       }
-    } else if (reply instanceof LoginReply.Refused refused) {
-      refuse(call, Errors.SASL_AUTHENTICATION_FAILED, refused.reason());
+      case LoginReply.Refused refused ->
+          refuse(call, Errors.SASL_AUTHENTICATION_FAILED, refused.reason());
     }
   }
 

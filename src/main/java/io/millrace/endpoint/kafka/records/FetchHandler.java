@@ -61,24 +61,26 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     boolean byId = call.version() >= TOPIC_ID_VERSION;
     FetchContext scope = loop.fetchSessions().scope(request, byId, call.connection());
     TopicLookup topics = new TopicLookup(call.access(), READ, byId);
-    if (scope instanceof FetchContext.Refused refused) {
-      call.answer(new FetchResponseData().setErrorCode(refused.error().code()));
-    } else if (call.access().quotas().isExceeded(CONSUMER_BYTE_RATE)) {
-      answerNothing(scope, call);
-    } else if (scope instanceof FetchContext.Sessionless all) {
-      read(
-          request,
-          call,
-          topics,
-          all.partitions(),
-          FetchResponseBuilder.sessionless(call, topics, all));
-    } else if (scope instanceof FetchContext.InSession session) {
-      read(
-          request,
-          call,
-          topics,
-          session.partitions(),
-          FetchResponseBuilder.inSession(call, topics, session));
+    switch (scope) {
+      case FetchContext.Refused refused ->
+          call.answer(new FetchResponseData().setErrorCode(refused.error().code()));
+      case FetchContext.Sessionless _, FetchContext.InSession _
+          when call.access().quotas().isExceeded(CONSUMER_BYTE_RATE) ->
+          answerNothing(scope, call);
+      case FetchContext.Sessionless all ->
+          read(
+              request,
+              call,
+              topics,
+              all.partitions(),
+              FetchResponseBuilder.sessionless(call, topics, all));
+      case FetchContext.InSession session ->
+          read(
+              request,
+              call,
+              topics,
+              session.partitions(),
+              FetchResponseBuilder.inSession(call, topics, session));
     }
   }
 
