@@ -41,7 +41,7 @@ public final class FollowerReplica {
    * Has an empty log compare its start with the leader's before it follows. While this replica was
    * out of sync, a leader without the deleted records may have used their offsets again.
    */
-  public void doubtStart() {
+  public void verifyLogStart() {
     isStartInDoubt = true;
   }
 

@@ -51,7 +51,7 @@ class FollowerReplicaTest {
     // given
     log.start = 30;
     FollowerReplica follower = follower(30, true);
-    follower.doubtStart();
+    follower.verifyLogStart();
     int asked = follower.nextFetch().lastFetchedEpoch();
 
     // when

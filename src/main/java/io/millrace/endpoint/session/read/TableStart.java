@@ -33,13 +33,37 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * The start of a stream that is a table: afresh, or where an earlier one stopped.
+ * The start of a table stream. Such a stream first sends a snapshot, which is the latest record of
+ * each key, and then every change. The client keeps these records as its rows. This class decides
+ * whether a subscription needs a new snapshot or can continue, and gives each partition's cursor a
+ * {@link TableCursor}.
+ *
+ * <p>A client may keep its rows only if the records that follow make them correct again:
+ *
+ * <ul>
+ *   <li><b>A token from within a snapshot continues the snapshot.</b> The snapshot ends at offset
+ *       900, and the connection is lost at 400. The log from 400 to 900 has outdated records, which
+ *       a plain stream would deliver.
+ *   <li><b>A token of another table resets the rows.</b> A client has the rows of the keys {@code
+ *       eu/*}, and resumes with a filter for {@code us/*}. It would keep the former, and miss the
+ *       latter's rows before its position.
+ *   <li><b>A live view never continues.</b> That is a table whose filter reads more than the key.
+ *       If an order changes from open to paid, the server removes it from a view of open orders,
+ *       but only if it knows that the client has it. That knowledge ends with the stream.
+ *   <li><b>A reset that did not arrive is repeated.</b> If the connection is lost between the new
+ *       positions and the reset, the client has a new token and its old rows. So that token names
+ *       {@link #NO_TABLE}, and resets again.
+ * </ul>
  *
  * <p>Threading: its session's.
  */
 public final class TableStart {
   private static final int PARTITIONS_AT_ONCE = 16;
+
+  /** An estimate of this object's heap, without the cursors' state. */
   private static final int TABLE_BYTES = 360;
+
+  /** An identity that no table has. */
   private static final PartitionId NO_TABLE = ResumeToken.ofTable(0);
 
   private final StreamSession session;
@@ -48,7 +72,14 @@ public final class TableStart {
   private final StartResolver resolver;
   private final Query query;
   private final boolean keepsLatest;
+
+  /**
+   * The hash that identifies this table in its resume tokens. It is a {@link PartitionId} because a
+   * token is only a map of partitions to positions, and clients and earlier releases pass on or
+   * ignore an entry of an unknown topic. See {@link ResumeToken#ofTable}.
+   */
   private final PartitionId identity;
+
   private final Map<TopicName, TopicImage> topics = new HashMap<>();
 
   /**
@@ -78,7 +109,7 @@ public final class TableStart {
     this.identity = identityOf(message, subscribed, query);
   }
 
-  /** Tables with the same identity have the same rows. */
+  /** Hashes all that selects the rows: the topics' ids, the partitions and the query. */
   private static PartitionId identityOf(
       Subscribe message, SubscribedTopics subscribed, Query query) {
     String text =
@@ -105,8 +136,7 @@ public final class TableStart {
   }
 
   /**
-   * Whether a subscription is a table. A token from within a snapshot continues as one with either
-   * start, since the log after its positions has outdated records.
+   * Whether a subscription is a table: it asks for one, or resumes from a token within a snapshot.
    */
   public static boolean isWanted(Subscribe message, StartSpec from, SubscribedTopics subscribed) {
     if (message.getStart().equals(StartSpec.TABLE)) {
@@ -130,19 +160,20 @@ public final class TableStart {
   }
 
   /**
-   * Whether the client wants to continue, but has to forget its rows: those of a live view, which
-   * nobody else knows, or those of another table.
+   * Whether the client wants to continue, but has to drop its rows and take a new snapshot. {@link
+   * StartSpec.Earliest} stands for a client that has no rows yet.
    */
   private boolean resets(StartSpec from) {
-    boolean isOfAnother =
+    boolean isOfAnotherTable =
         from instanceof StartSpec.Resume resume
             && !resume.positions().containsKey(identity)
             && resume.positions().keySet().stream().anyMatch(ResumeToken::isOfTable);
-    return isOfAnother || (isLiveView() && !(from instanceof StartSpec.Earliest));
+    return isOfAnotherTable || (isLiveView() && !(from instanceof StartSpec.Earliest));
   }
 
   /**
-   * Opens the stream, whose cursors are placed, and tells the client if it must forget its rows.
+   * Opens the stream after {@link #resolve}. A gap with the cause {@link GapCause#RESET} tells the
+   * client to drop its rows.
    */
   public void open(RecordStream stream, StartSpec from) {
     boolean resets = resets(from);
@@ -174,7 +205,8 @@ public final class TableStart {
           positions ->
               resolver.search(
                   () ->
-                      listedKeys().compose(keys -> begin(List.copyOf(cursors), keys, positions))));
+                      listedKeys()
+                          .compose(keys -> beginSnapshots(List.copyOf(cursors), keys, positions))));
     }
     for (StreamCursor cursor : cursors) {
       cursor.useTable(newTable(cursor), null);
@@ -185,6 +217,7 @@ public final class TableStart {
         : found;
   }
 
+  /** Continues the snapshot in each partition where the token is within one. */
   private Future<List<TableCursor>> continueSnapshots(
       StartSpec.Resume from, Collection<StreamCursor> cursors) {
     Map<StreamCursor, Long> ends = new HashMap<>();
@@ -206,19 +239,23 @@ public final class TableStart {
                             .onSuccess(table -> end.getKey().useTable(table, null))));
   }
 
-  /** Makes a partition that is newer than the table a part of it. It has no first pass. */
+  /** Adds a partition that was created after the table began. All its records are changes. */
   public void onAdded(StreamCursor cursor) {
     TableCursor table = newTable(cursor);
     table.onAtEnd(loop.nowNanos());
     cursor.useTable(table, isLiveView() ? liveViews.open(session, cursor, query) : null);
   }
 
-  /** Follows the settings of the topics. */
+  /** Takes the topics' new settings, which the cursors read through this object. */
   public void onImage(SubscribedTopics subscribed) {
     subscribed.topics().forEach(topic -> topics.put(topic.name(), topic));
   }
 
-  /** The index has keys as they are stored, so it cannot find those that a schema decodes. */
+  /**
+   * The keys that the query names, which a snapshot can look up instead of scanning; empty if it
+   * must scan. It must if a topic has a key schema: the query names {@code ann}, but the index has
+   * the encoded bytes, so a lookup would miss the row.
+   */
   private Future<Optional<List<ByteBuffer>>> listedKeys() {
     Optional<List<ByteBuffer>> keys = query.listedKeys();
     return keys.isEmpty()
@@ -228,7 +265,8 @@ public final class TableStart {
             .map(areDecoded -> areDecoded ? Optional.empty() : keys);
   }
 
-  private Future<Map<PartitionId, StartPosition>> begin(
+  /** Begins a snapshot in each partition, and moves its position to the first record it needs. */
+  private Future<Map<PartitionId, StartPosition>> beginSnapshots(
       List<StreamCursor> cursors,
       Optional<List<ByteBuffer>> keys,
       Map<PartitionId, StartPosition> positions) {
