@@ -29,10 +29,6 @@ final class Leaderships {
         .thenComparingInt(node -> total.getOrDefault(node, 0));
   }
 
-  int of(NodeId node) {
-    return total.getOrDefault(node, 0);
-  }
-
   void add(TopicImage topic, NodeId leader) {
     of(topic).merge(leader, 1, Integer::sum);
     total.merge(leader, 1, Integer::sum);

@@ -18,7 +18,6 @@ import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.QuorumImage;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -213,17 +212,12 @@ final class MaintenanceRules {
             done -> 1);
   }
 
-  /**
-   * Returns leaderships in steps that double what a broker leads. One that has just started runs
-   * that code for the first time, and few writes should wait for it.
-   */
   private Grant<Integer> preferredLeaders(ClusterImage image, boolean isCalm) {
     if (!isCalm || !settings.get(ControllerSettings.AUTO_LEADER_REBALANCE_ENABLE)) {
       return none();
     }
     LeaderElection election = new LeaderElection(image.brokers());
-    Leaderships led = new Leaderships(image);
-    Map<NodeId, Integer> returned = new HashMap<>();
+    ReturnStep step = new ReturnStep(image);
     return of(
         PartitionChanges.nextPart(
             image,
@@ -233,8 +227,7 @@ final class MaintenanceRules {
                     && !partition.isLedBy(partition.replicas().get(0)),
             (topic, draft) -> {
               NodeId preferred = draft.replicas().getFirst();
-              if (draft.inSync().contains(preferred)
-                  && returned.merge(preferred, 1, Integer::sum) <= led.of(preferred) + 1) {
+              if (draft.inSync().contains(preferred) && step.add(topic, preferred)) {
                 election.electPreferred(draft);
               }
             }));

@@ -223,6 +223,26 @@ final class LeaderRole {
     return replica.propose(candidates, environment.brokers(), now, lagNanos).map(this::remember);
   }
 
+  /** Whether a proposal only adds replicas that neither a write nor a move waits for. */
+  boolean isRejoin(IsrProposal proposal) {
+    Set<NodeId> wanted = proposal.inSync().keySet();
+    return replica.hasEnoughInSync()
+        && image.addingReplicas().isEmpty()
+        && proposal.lacking().isEmpty()
+        && wanted.size() > image.inSyncReplicas().size()
+        && wanted.containsAll(image.inSyncReplicas());
+  }
+
+  /** Whether a running node has yet to catch up with a replica that it had before. */
+  boolean awaitsRejoin() {
+    return image.replicas().stream()
+        .anyMatch(
+            node ->
+                !replica.mayBeInSync(node)
+                    && !image.addingReplicas().contains(node)
+                    && environment.brokers().activeEpoch(node).isPresent());
+  }
+
   boolean isSettled() {
     return replica.isSettled() && image.inSyncReplicas().containsAll(image.replicas());
   }

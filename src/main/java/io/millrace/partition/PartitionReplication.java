@@ -446,6 +446,18 @@ public final class PartitionReplication {
     return proposal;
   }
 
+  /** Whether a proposal only adds replicas that neither a write nor a move waits for. */
+  public boolean isRejoin(IsrProposal proposal) {
+    LeaderRole leading = partition.leading();
+    return leading != null && leading.isRejoin(proposal);
+  }
+
+  /** Whether a running follower has yet to catch up. */
+  public boolean awaitsRejoin() {
+    LeaderRole leading = partition.leading();
+    return leading != null && leading.awaitsRejoin();
+  }
+
   /**
    * Whether there is nothing to propose until the partition changes or a follower stops fetching,
    * and no record waits for the followers.

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HandoverRulesTest {
@@ -83,34 +83,70 @@ class HandoverRulesTest {
   }
 
   @Test
-  void shouldReturnLeadershipsInStepsThatDouble() {
+  void shouldReturnEachTopicsLeadershipsInStepsThatDouble() {
     // given
-    rules.handsOver = true;
-    TopicName name = new TopicName("orders");
-    rules.take(rules.controller.createTopic(name, 30, 3, Map.of(), false));
-    rules.settleVoters();
-    Supplier<TopicImage> topic = () -> rules.state().cluster().topic(name).orElseThrow();
-    rules.fence(THREE);
-    rules.unfence(THREE);
-    for (PartitionImage each : topic.get().partitions()) {
-      List<IsrChange.Member> all =
-          each.replicas().stream().map(node -> new IsrChange.Member(node, 1)).toList();
-      PartitionId id = topic.get().partitionId(each.partition());
-      rules.alter(
-          each.leader().orElseThrow(),
-          1,
-          new IsrChange(id, each.leaderEpoch(), each.partitionEpoch(), all, List.of()));
-    }
-    List<Long> led = new ArrayList<>();
+    List<TopicName> names = List.of(new TopicName("audit"), new TopicName("orders"));
+    restartThirdNodeWith(names, 21);
 
     // when
+    List<List<Long>> led = new ArrayList<>();
+    for (int step = 0; step < 6; step++) {
+      rules.maintain();
+      led.add(names.stream().map(this::ledByThirdNode).sorted().toList());
+    }
+
+    // then
+    assertThat(led)
+        .containsExactly(
+            List.of(0L, 1L),
+            List.of(0L, 3L),
+            List.of(0L, 7L),
+            List.of(1L, 7L),
+            List.of(3L, 7L),
+            List.of(7L, 7L));
+  }
+
+  @Test
+  void shouldReturnTheLeadershipsOfManyTopicsInStepsThatDouble() {
+    // given
+    List<TopicName> names = IntStream.range(0, 10).mapToObj(i -> new TopicName("t" + i)).toList();
+    restartThirdNodeWith(names, 3);
+
+    // when
+    List<Long> led = new ArrayList<>();
     for (int step = 0; step < 4; step++) {
       rules.maintain();
-      led.add(topic.get().partitions().stream().filter(each -> each.isLedBy(THREE)).count());
+      led.add(names.stream().mapToLong(this::ledByThirdNode).sum());
     }
 
     // then
     assertThat(led).containsExactly(1L, 3L, 7L, 10L);
+  }
+
+  private void restartThirdNodeWith(List<TopicName> names, int partitions) {
+    rules.handsOver = true;
+    names.forEach(
+        name -> rules.take(rules.controller.createTopic(name, partitions, 3, Map.of(), false)));
+    rules.settleVoters();
+    rules.fence(THREE);
+    rules.unfence(THREE);
+    for (TopicImage topic : rules.state().cluster().topics()) {
+      for (PartitionImage each : topic.partitions()) {
+        List<IsrChange.Member> all =
+            each.replicas().stream().map(node -> new IsrChange.Member(node, 1)).toList();
+        PartitionId id = topic.partitionId(each.partition());
+        rules.alter(
+            each.leader().orElseThrow(),
+            1,
+            new IsrChange(id, each.leaderEpoch(), each.partitionEpoch(), all, List.of()));
+      }
+    }
+  }
+
+  private long ledByThirdNode(TopicName name) {
+    return rules.state().cluster().topic(name).orElseThrow().partitions().stream()
+        .filter(each -> each.isLedBy(THREE))
+        .count();
   }
 
   @Test

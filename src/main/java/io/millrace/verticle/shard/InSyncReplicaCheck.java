@@ -3,9 +3,12 @@ package io.millrace.verticle.shard;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionReplication;
 import io.millrace.replication.IsrProposal;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +17,10 @@ import org.slf4j.LoggerFactory;
  * The periodic check of the in-sync replicas of partitions that this shard leads: proposes changes
  * to the controller, and repeats undecided proposals from time to time. It checks a partition
  * without writes only four times in the lag time.
+ *
+ * <p>A returning node catches up in one partition after the other, and each change of the metadata
+ * costs all nodes time. So its rejoins are gathered until the last one is ready, or for two
+ * seconds.
  *
  * <p>Threading: the shard's thread.
  */
@@ -26,6 +33,8 @@ final class InSyncReplicaCheck implements ShardListener {
 
   private static final long ASK_AGAIN_NANOS = 500_000_000;
 
+  private static final long GATHER_NANOS = 2_000_000_000;
+
   private final ShardPartitions partitions;
   private final LogChanges logChanges;
   private final ReplicationEnvironment.Controller controller;
@@ -33,6 +42,9 @@ final class InSyncReplicaCheck implements ShardListener {
   private final TimeSource time;
   private final long lagNanos;
   private final PartitionRound round;
+  private final Set<Partition> rejoins = new LinkedHashSet<>();
+  private long gatheredUntilNanos;
+  private boolean awaitsRejoins;
   private long lastLookNanos;
   private long lastAskedAgainNanos;
 
@@ -61,6 +73,11 @@ final class InSyncReplicaCheck implements ShardListener {
     storeMissedDeletion(hosted);
   }
 
+  @Override
+  public void onClosing(HostedPartition closing) {
+    rejoins.remove(closing.partition());
+  }
+
   private void storeMissedDeletion(HostedPartition hosted) {
     hosted
         .partition()
@@ -80,6 +97,10 @@ final class InSyncReplicaCheck implements ShardListener {
     if (askAgain) {
       lastAskedAgainNanos = now;
     }
+    if (rejoins.isEmpty()) {
+      gatheredUntilNanos = now + GATHER_NANOS;
+    }
+    awaitsRejoins = false;
     round.tick(
         hosted -> {
           PartitionReplication replication = hosted.partition().replication();
@@ -92,25 +113,41 @@ final class InSyncReplicaCheck implements ShardListener {
             }
             return true;
           }
-          checkReplicas(replication, askAgain);
+          checkReplicas(hosted.partition(), askAgain);
           return !replication.isSettled();
         });
+    if (!awaitsRejoins || now - gatheredUntilNanos >= 0) {
+      for (Partition each : rejoins) {
+        each.replication().pendingProposal().ifPresent(proposal -> propose(each, proposal));
+      }
+      rejoins.clear();
+    }
     if (askAgain) {
       // A refused resignation is sent again, since there is no alternative.
       partitions.resignations().forEach(proposal -> controller.propose(proposal, refused -> {}));
     }
   }
 
-  private void checkReplicas(PartitionReplication replication, boolean askAgain) {
+  private void checkReplicas(Partition partition, boolean askAgain) {
+    PartitionReplication replication = partition.replication();
     Optional<IsrProposal> pending = askAgain ? replication.pendingProposal() : Optional.empty();
     pending
         .or(() -> replication.proposeInSync(lagNanos))
         .ifPresent(
             proposal -> {
-              LOGGER.debug("proposing in-sync replicas: {}", proposal);
-              controller.propose(
-                  proposal,
-                  refused -> handBack.accept(() -> replication.onProposalRefused(refused)));
+              if (replication.isRejoin(proposal)) {
+                rejoins.add(partition);
+              } else {
+                propose(partition, proposal);
+              }
             });
+    awaitsRejoins = awaitsRejoins || replication.awaitsRejoin();
+  }
+
+  private void propose(Partition partition, IsrProposal proposal) {
+    LOGGER.debug("proposing in-sync replicas: {}", proposal);
+    controller.propose(
+        proposal,
+        refused -> handBack.accept(() -> partition.replication().onProposalRefused(refused)));
   }
 }

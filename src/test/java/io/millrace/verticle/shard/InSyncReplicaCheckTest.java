@@ -33,6 +33,39 @@ final class InSyncReplicaCheckTest {
     }
   }
 
+  @Test
+  void shouldGatherRejoinsWhileTheFollowerCatchesUpElsewhere() {
+    try (ShardPair pair = new ShardPair(3, Map.of(), false)) {
+      // given
+      pair.produce(2, 1);
+      pair.loseReplies(reply -> reply.recordBytes() > 0);
+      pair.deliverAll();
+
+      // when
+      passInSilence(pair, 1_900);
+      List<Integer> early = proposed(pair);
+      passInSilence(pair, 300);
+
+      // then
+      assertThat(early).isEmpty();
+      assertThat(proposed(pair)).containsExactlyInAnyOrder(0, 1);
+    }
+  }
+
+  @Test
+  void shouldProposeRejoinsAtOnceWhenTheLastIsReady() {
+    try (ShardPair pair = new ShardPair(3, Map.of(), false)) {
+      // given
+      pair.deliverAll();
+
+      // when
+      passInSilence(pair, 100);
+
+      // then
+      assertThat(proposed(pair)).containsExactlyInAnyOrder(0, 1, 2);
+    }
+  }
+
   private static void passInSilence(ShardPair pair, long ms) {
     for (long passed = 0; passed < ms; passed += ShardPair.TICK_MS) {
       pair.loseAll();
