@@ -322,6 +322,30 @@ await should('report a gap before its start although the connection is lost firs
   assert.deepEqual(gaps, [7n, 9n]);
 });
 
+let room = 0;
+const ticket = () => `eyJhbGciOiJIUzI1NiJ9.${Buffer.from(JSON.stringify({ sub: 'chat', subject: 'ann', keys: [`${room}`] })).toString('base64url')}.x`;
+await should('report a waiting gap beside one for changed permissions', async ({ client, welcome, tell, lose, greet }) => {
+  const causes = [];
+  const reader = client.subscribe({ topics: ['t'], onGap: ({ cause }) => causes.push(cause) });
+  const connect = async () => {
+    await pass(100);
+    greet();
+    await turn();
+    welcome();
+    await turn();
+    tell(at('subscribed', 7));
+  };
+  await connect();
+  tell({ type: 'gap', ...stream, fromOffset: '0', toOffset: '7', cause: 'reset' });
+  for (room of [1, 2]) {
+    lose();
+    await connect();
+  }
+  tell(records(7));
+  await reader[Symbol.asyncIterator]().next();
+  assert.deepEqual(causes, ['reset', 'permissions']);
+}, { ticket });
+
 await should('report a waiting gap that its group has committed when the connection was lost', async ({ client, welcome, tell, reconnect }) => {
   const gaps = [];
   const reader = client.subscribe({ topics: ['t'], group: 'g', onGap: ({ fromOffset, toOffset }) => gaps.push([fromOffset, toOffset]) });
