@@ -4,13 +4,16 @@ import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.QueueDescription;
 import io.millrace.model.share.QueuePartition;
 import io.millrace.model.share.QueueRange;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.QueueEntries;
 import io.millrace.protocol.stream.message.AlterQueue;
+import io.millrace.protocol.stream.message.CountQueue;
 import io.millrace.protocol.stream.message.DescribeQueue;
 import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.QueueAltered;
+import io.millrace.protocol.stream.message.QueueCounted;
 import io.millrace.protocol.stream.message.QueueDescribed;
 import io.millrace.protocol.stream.message.QueueInspected;
 import io.vertx.core.Future;
@@ -43,6 +46,26 @@ public final class QueuesAdmin {
   }
 
   public Future<QueueDescription> describe(String group) {
+    return requests
+        .isSupported(Features.DEAD_LETTER_COUNTS)
+        .compose(counts -> counts ? withDeadLetters(group) : withoutDeadLetters(group));
+  }
+
+  private Future<QueueDescription> withDeadLetters(String group) {
+    return requests.ask(
+        id -> new CountQueue(id, group),
+        true,
+        QueueCounted.class,
+        reply ->
+            new QueueDescription(
+                group,
+                reply.getState(),
+                reply.getMemberCount(),
+                new TreeMap<>(reply.getSettings()),
+                QueueEntries.toPartitions(reply)));
+  }
+
+  private Future<QueueDescription> withoutDeadLetters(String group) {
     return requests.ask(
         id -> new DescribeQueue(id, group),
         true,

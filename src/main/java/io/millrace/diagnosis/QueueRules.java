@@ -48,6 +48,11 @@ final class QueueRules {
           "Inspect them in the console's Dead letters tab or with 'millrace queue peek"
               + " --dead'. Fix the cause and run 'millrace queue redeliver', or discard them"
               + " with 'millrace queue purge --dead'. The console can do both too.");
+  private static final Advice HAS_ONLY_COPIES =
+      new Advice(
+          Kind.QUEUE_DEAD_LETTERS,
+          "has dead letters that only its dead-letter topic still has",
+          "Read them in that topic. Fix the cause, and run 'millrace queue requeue'.");
 
   private final long delayMs;
 
@@ -70,7 +75,10 @@ final class QueueRules {
                 each -> each.status().obstacles().containsKey(ShareObstacle.IGNORED_DUE_TIME));
     List<Problem> problems = new ArrayList<>();
     for (ShareObstacle obstacle : ShareObstacle.values()) {
-      Advice advice = advice(obstacle);
+      Advice advice =
+          obstacle == ShareObstacle.DEAD_LETTERS && counts.deadLetters() == 0
+              ? HAS_ONLY_COPIES
+              : advice(obstacle);
       // Busy workers reach the limit of locks all the time.
       if (advice != null && (obstacle != ShareObstacle.LOCK_LIMIT || isLate)) {
         List<QueuePartition> affected =
@@ -122,8 +130,9 @@ final class QueueRules {
     QueuePartition first = affected.get(0);
     String cause =
         "In %s: %s.".formatted(first.partition(), first.status().obstacles().get(obstacle));
-    if (obstacle == ShareObstacle.DEAD_LETTERS && counts.dead() > first.status().counts().dead()) {
-      return "It has %s in all. %s".formatted(count(counts.dead(), "dead letter"), cause);
+    if (obstacle == ShareObstacle.DEAD_LETTERS
+        && counts.deadLetters() > first.status().counts().deadLetters()) {
+      return "It has %s in all. %s".formatted(count(counts.deadLetters(), "dead letter"), cause);
     }
     return affected.size() == 1
         ? cause

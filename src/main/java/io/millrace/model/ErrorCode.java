@@ -170,7 +170,9 @@ public enum ErrorCode {
   MESSAGE_ID_REUSED(109, false, "The message id was already used for other records."),
   SPLIT_IN_PROGRESS(110, true, "The topic is being split; send the same batch again."),
   STALE_PARTITION_COUNT(
-      111, false, "The topic was split, and the batch is not stored; partition its records again.");
+      111, false, "The topic was split, and the batch is not stored; partition its records again."),
+  PREVIEW_OUTDATED(
+      112, false, "The change would do more than its preview said, so nothing was done.");
 
   private final int id;
   private final boolean retriable;

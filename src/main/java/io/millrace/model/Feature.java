@@ -27,7 +27,9 @@ public enum Feature {
   /** A leader that is alive hands a partition over, once its successor has every record. */
   HANDOVER(16),
   /** The controller hears of each partition's traffic, and balances by it. */
-  TRAFFIC_BALANCING(16);
+  TRAFFIC_BALANCING(16),
+  /** The leaders of queues tell how many dead letters they have now. */
+  DEAD_LETTER_COUNTS(16);
 
   /**
    * The lowest metadata version at which this release serves. A feature of this version or an

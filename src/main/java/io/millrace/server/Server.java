@@ -10,7 +10,6 @@ import io.millrace.bus.report.ErasureReport;
 import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.report.MoveReport;
-import io.millrace.bus.report.SegmentReport;
 import io.millrace.bus.report.StartReport;
 import io.millrace.bus.report.StoreReport;
 import io.millrace.bus.report.TrashReport;
@@ -471,7 +470,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     reports.put(
         TrashReport.NAME,
         new NodeTrash(loops.vertx(), metadataLog.self(), data.directory(), this::image));
-    reports.put(SegmentReport.NAME, new NodeSegments(loops.vertx(), data.directory()));
+    reports.putAll(new NodeSegments(loops.vertx(), data.directory()).byName());
     reports.put(ErasureReport.NAME, erasureReports());
     reports.put(
         StoreReport.NAME,

@@ -154,7 +154,8 @@ final class DeadLetters {
     return ledger.get(Figure.FORGOTTEN) + deletedCount();
   }
 
-  private long deletedCount() {
+  /** The number of dead letters whose records the log has deleted. */
+  long deletedCount() {
     return runs.countBelow(RecordState.DEAD, logStartOffset);
   }
 

@@ -237,6 +237,7 @@ final class LoadedQueue implements StateWriter.Listener {
     ShareStatus status =
         ShareReport.of(
             partition,
+            context.image().get(),
             obstacles(end.offset()),
             end.offset(),
             inspection,
@@ -269,7 +270,13 @@ final class LoadedQueue implements StateWriter.Listener {
             whenDone.accept(
                 request.answer(
                     ShareReport.of(
-                        partition, Map.of(), logEndOffset, ShareInspection.of(id), 0, nowMs)));
+                        partition,
+                        context.image().get(),
+                        Map.of(),
+                        logEndOffset,
+                        ShareInspection.of(id),
+                        0,
+                        nowMs)));
           } else {
             carryOut(request, logEndOffset, whenDone);
           }

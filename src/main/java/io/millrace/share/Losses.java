@@ -5,6 +5,7 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.share.ShareObstacle;
 import io.millrace.share.Ledger.Figure;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +24,20 @@ final class Losses {
     long dead = partition.letters().redeliverableCount();
     long deathMs = ledger.get(Figure.LAST_DEATH_MS);
     boolean hasCopies = partition.config().deadLetterTopic().isPresent();
-    if (dead > 0 && (!hasCopies || nowMs - deathMs < RECENT_MS)) {
-      found.put(
-          ShareObstacle.DEAD_LETTERS,
-          "%s can be delivered again%s"
-              .formatted(
-                  dead == 1 ? "1 dead letter" : dead + " dead letters",
-                  hasCopies
-                      ? ""
-                      : "; without a dead-letter topic, nothing is left of them after retention"));
+    long deleted = hasCopies ? partition.letters().deletedCount() : 0;
+    if (dead + deleted > 0 && (!hasCopies || nowMs - deathMs < RECENT_MS)) {
+      List<String> parts = new ArrayList<>();
+      if (dead > 0) {
+        parts.add(letters(dead) + " can be delivered again");
+      }
+      if (deleted > 0) {
+        parts.add(
+            "the topic no longer has %s, but 'millrace queue requeue' brings back the copies in topic %s"
+                .formatted(letters(deleted), partition.config().deadLetterTopic().orElseThrow()));
+      } else if (!hasCopies) {
+        parts.add("without a dead-letter topic, nothing is left of them after retention");
+      }
+      found.put(ShareObstacle.DEAD_LETTERS, String.join("; ", parts));
     }
     long removed = ledger.get(Figure.REMOVED);
     long removalMs = ledger.get(Figure.LAST_REMOVAL_MS);
@@ -47,6 +53,10 @@ final class Losses {
                   Instant.ofEpochSecond(removalMs / 1_000)));
     }
     return found;
+  }
+
+  private static String letters(long count) {
+    return count == 1 ? "1 dead letter" : count + " dead letters";
   }
 
   /**

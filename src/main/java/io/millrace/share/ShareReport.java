@@ -1,6 +1,8 @@
 package io.millrace.share;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
 import io.millrace.model.share.ShareCounts;
@@ -17,9 +19,11 @@ final class ShareReport {
 
   /**
    * @param logEndOffset the end of what the queue can read
+   * @param image says whether all nodes can read the numbers of dead letters
    */
   static ShareStatus of(
       SharePartition partition,
+      ClusterImage image,
       Map<ShareObstacle, String> obstacles,
       long logEndOffset,
       ShareInspection asked,
@@ -39,6 +43,10 @@ final class ShareReport {
             runs.count(RecordState.DELAYED) + runs.count(RecordState.SCHEDULED) - overdue.count(),
             runs.count(RecordState.MOVING),
             partition.deadLetters());
+    if (image.supports(Feature.DEAD_LETTER_COUNTS)) {
+      DeadLetters letters = partition.letters();
+      counts = counts.withDeadLetters(letters.redeliverableCount(), letters.goneCount());
+    }
     long waiting =
         Math.min(
             Math.min(runs.first(RecordState.AVAILABLE, 0), overdue.firstOffset()),

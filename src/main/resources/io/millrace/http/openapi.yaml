@@ -1031,7 +1031,9 @@ paths:
                   locked: {$ref: '#/components/schemas/LongOrNull'}
                   delayed: {$ref: '#/components/schemas/LongOrNull'}
                   moving: {$ref: '#/components/schemas/LongOrNull'}
-                  dead: {$ref: '#/components/schemas/LongOrNull'}
+                  dead: {$ref: '#/components/schemas/LongOrNull', description: 'All that have become dead letters since the queue began or was reset.'}
+                  deadLetters: {$ref: '#/components/schemas/LongOrNull', description: The dead letters that can be redelivered now.}
+                  goneDeadLetters: {$ref: '#/components/schemas/LongOrNull', description: Those that the topic has deleted or the queue has forgotten.}
                   behindMs: {$ref: '#/components/schemas/LongOrNull'}
                   partitions: {type: array, items: {$ref: '#/components/schemas/QueuePartition'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -2351,7 +2353,9 @@ components:
         locked: {$ref: '#/components/schemas/LongOrNull'}
         delayed: {$ref: '#/components/schemas/LongOrNull'}
         moving: {$ref: '#/components/schemas/LongOrNull'}
-        dead: {$ref: '#/components/schemas/LongOrNull'}
+        dead: {$ref: '#/components/schemas/LongOrNull', description: 'All that have become dead letters since the queue began or was reset.'}
+        deadLetters: {$ref: '#/components/schemas/LongOrNull', description: The dead letters that can be redelivered now.}
+        goneDeadLetters: {$ref: '#/components/schemas/LongOrNull', description: Those that the topic has deleted or the queue has forgotten.}
         members: {type: array, items: {$ref: '#/components/schemas/Member'}}
         partitions:
           type: array
@@ -2559,6 +2563,10 @@ components:
         partition: {type: integer}
         from: {$ref: '#/components/schemas/LongOrNull'}
         to: {$ref: '#/components/schemas/Long'}
+        topicId: {type: string}
+        finished: {$ref: '#/components/schemas/Long', description: 'The records that are read again, or the finished jobs that run again.'}
+        unfinished: {$ref: '#/components/schemas/Long', description: The records or jobs that are skipped.}
+        exact: {type: boolean, description: 'False if those two are upper bounds, or a queue did not respond.'}
     Named:
       type: object
       required: [name]
@@ -2684,7 +2692,9 @@ components:
         locked: {$ref: '#/components/schemas/LongOrNull'}
         delayed: {$ref: '#/components/schemas/LongOrNull'}
         moving: {$ref: '#/components/schemas/LongOrNull'}
-        dead: {$ref: '#/components/schemas/LongOrNull'}
+        dead: {$ref: '#/components/schemas/LongOrNull', description: 'All that have become dead letters since the queue began or was reset.'}
+        deadLetters: {$ref: '#/components/schemas/LongOrNull', description: The dead letters that can be redelivered now.}
+        goneDeadLetters: {$ref: '#/components/schemas/LongOrNull', description: Those that the topic has deleted or the queue has forgotten.}
         behindMs:
           $ref: '#/components/schemas/LongOrNull'
           description: The age of the first waiting record, by its batch's timestamp.

@@ -95,7 +95,7 @@ class QueueRulesTest {
             7,
             2,
             -1,
-            new ShareCounts(0, 0, 0, 0, 0, 30),
+            new ShareCounts(0, 0, 0, 0, 0, 239, 30, 0),
             Map.of(ShareObstacle.DEAD_LETTERS, "30 dead letters"),
             List.of(),
             0);

@@ -60,7 +60,8 @@ class RowsTest {
           "it replaces the timestamps by which the cases steer retention",
           List.of(TopicSettings.MESSAGE_TIMESTAMP_TYPE),
           "it has no effect on the records of users' topics",
-          List.of(TopicSettings.SCHEMA_REGISTRY, Listener.SCHEMA_REGISTRY));
+          List.of(
+              TopicSettings.SCHEMA_REGISTRY, Listener.SCHEMA_REGISTRY, Feature.DEAD_LETTER_COUNTS));
 
   @Test
   void shouldHaveARowOrAReasonForEachSettingFeatureAndListener() {

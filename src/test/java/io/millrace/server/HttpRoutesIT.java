@@ -176,7 +176,10 @@ class HttpRoutesIT {
     assertThat(new JsonObject(plan.body()))
         .isEqualTo(
             new JsonObject(
-                "{\"topic\":\"flights\",\"partitions\":[{\"partition\":0,\"from\":\"3\",\"to\":\"0\"}],"
+                "{\"topic\":\"flights\",\"partitions\":[{\"partition\":0,\"from\":\"3\",\"to\":\"0\","
+                    + "\"finished\":\"3\",\"unfinished\":\"0\",\"exact\":true,\"topicId\":\""
+                    + get("/v1/topics/flights").getString("topicId")
+                    + "\"}],"
                     + "\"allowed\":true,\"message\":\"\"}"));
     assertThat(lagBefore).isEqualTo("2");
     assertThat(moved.statusCode()).isEqualTo(200);

@@ -156,7 +156,7 @@ class ShareLeaderTest {
     // then
     assertThat(deadLetters).extracting(QueueCluster.DeadLetter::valueBytes).containsExactly(10, -1);
     assertThat(deadLetters.get(1).headers()).containsEntry(QueueHeaders.OMITTED, "value");
-    assertThat(status().counts()).isEqualTo(new ShareCounts(0, 0, 0, 0, 0, 2));
+    assertThat(status().counts()).isEqualTo(new ShareCounts(0, 0, 0, 0, 0, 2, 2, 0));
   }
 
   @Test

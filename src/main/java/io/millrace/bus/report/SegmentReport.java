@@ -15,13 +15,25 @@ import java.util.Map;
 public record SegmentReport(Map<PartitionId, Long> offsets) {
   public static final String NAME = "segments";
 
+  /**
+   * The name of another question, which has times in place of offsets. A node answers with the base
+   * offsets of its first segments that were appended to since, or with the largest number.
+   */
+  public static final String APPENDS = "appends";
+
   private static final long WAIT_MS = 2_000;
 
   /** Asks all nodes again. */
   public static Future<Reports<SegmentReport>> ask(NodeReportClient nodes, SegmentReport question) {
+    return ask(nodes, NAME, question);
+  }
+
+  /** The same for a question of either name. */
+  public static Future<Reports<SegmentReport>> ask(
+      NodeReportClient nodes, String kind, SegmentReport question) {
     return Reports.ask(
         (name, about) -> nodes.askAnew(name, about, WAIT_MS),
-        NAME,
+        kind,
         question.toJson().encode(),
         SegmentReport::of);
   }

@@ -13,8 +13,11 @@ import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.share.ShareCounts;
 import io.millrace.model.share.ShareInspection;
+import io.millrace.model.share.ShareStatus;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.vertx.core.buffer.Buffer;
@@ -144,6 +147,9 @@ final class FrameCodec {
       case ShardRequest.InspectShares inspect
           when inspect.entries().stream().anyMatch(ShareInspection::isOfDeadLetters) ->
           WireKind.DEAD_LETTERS;
+      case ShardReply.SharesInspected inspected
+          when inspected.results().stream().anyMatch(FrameCodec::hasDeadLetterCounts) ->
+          WireKind.SHARES_COUNTED;
       case ShardRequest.Share share when share.request().hasHandOrReason() ->
           WireKind.SHARE_ATTEMPT;
       case ShardReply.Shared shared
@@ -154,6 +160,11 @@ final class FrameCodec {
       case ReplicaFetchRequest fetch when fetch.hasReaders() -> WireKind.SERVING_REPLICA_FETCH;
       default -> KINDS.get(sent.getClass());
     };
+  }
+
+  /** A failure has the counts of nothing, also in a cluster that may not send them. */
+  private static boolean hasDeadLetterCounts(ShareStatus status) {
+    return status.error() == ErrorCode.NONE && status.counts().deadLetters() != ShareCounts.UNKNOWN;
   }
 
   /**

@@ -101,6 +101,9 @@ enum WireKind {
   // Dead letters that queues remember; earlier releases do not know it.
   DEAD_LETTERS(112, "DeadLettersQuestion", ShardRequest.InspectShares.class),
 
+  // The present dead letters of queues; earlier releases do not know it.
+  SHARES_COUNTED(125, "CountedSharesAnswer", ShardReply.SharesInspected.class),
+
   // Lists of a table's rows; earlier releases do not know them.
   LIST_KEYS(113, "ListKeysRequest", ShardRequest.ListKeys.class),
   KEYS_LISTED(114, "ListKeysReply", ShardReply.KeysListed.class),

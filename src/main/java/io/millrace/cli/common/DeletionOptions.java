@@ -1,6 +1,7 @@
 package io.millrace.cli.common;
 
 import io.millrace.client.Admin;
+import io.millrace.model.ChangePreview;
 import io.millrace.model.DeletionPreview;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -79,6 +82,19 @@ public final class DeletionOptions {
       throw new StreamException(ErrorCode.POLICY_VIOLATION, "not confirmed; nothing was changed");
     }
     return true;
+  }
+
+  /** As {@link YesOption#questions}; also empty for a dry run. */
+  public Optional<ChangeQuestions> questions(Admin admin) throws InterruptedException {
+    return yes || dryRun ? Optional.empty() : YesOption.atTerminal(admin, command);
+  }
+
+  /** The sentences about the records that a change deletes. */
+  public static List<String> lines(ChangePreview preview) {
+    return Stream.concat(
+            preview.warnings().stream().map(warning -> "warning: " + warning),
+            lines("deletes", preview.deletes()).stream())
+        .toList();
   }
 
   /** As {@link #confirm}, for a command whose purpose is to delete: it only warns a script. */

@@ -6,6 +6,7 @@ import io.millrace.cli.common.CommandGroup;
 import io.millrace.cli.common.Escapes;
 import io.millrace.cli.common.OutputOption;
 import io.millrace.cli.common.Table;
+import io.millrace.cli.common.YesOption;
 import io.millrace.client.GroupDetails;
 import io.millrace.client.GroupListing;
 import io.millrace.model.ErrorCode;
@@ -129,12 +130,13 @@ public final class GroupCommand extends CommandGroup {
       sortOptions = false)
   void delete(
       @Mixin ClientOptions client,
+      @Mixin YesOption yes,
       @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The group id.")
           List<String> groups)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       for (String group : groups) {
-        AdminSession.await(session.admin().deleteGroup(group));
+        GroupDeletion.run(session.admin(), group, yes.questions(session.admin()));
         print("deleted: " + group);
         GroupSettingNotes.afterDeletion(session.admin(), group).ifPresent(this::print);
       }

@@ -1,6 +1,7 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.common.AdminSession;
+import io.millrace.cli.common.ChangeQuestions;
 import io.millrace.cli.common.Escapes;
 import io.millrace.cli.common.OutputOption;
 import io.millrace.cli.common.Table;
@@ -8,6 +9,7 @@ import io.millrace.cli.common.TimeParser;
 import io.millrace.cli.group.ResetTarget.Place;
 import io.millrace.client.Admin;
 import io.millrace.client.GroupDetails;
+import io.millrace.model.ChangePreview;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -24,16 +26,34 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A change of a group's committed offsets, for {@code group reset} and {@code group seek}. */
-record GroupReset(String group, ResetTarget target, boolean dryRun) {
+record GroupReset(
+    String group, ResetTarget target, boolean dryRun, Optional<ChangeQuestions> questions) {
   /** A partition's committed offset before and after the reset. */
   private record Change(TopicPartition partition, long was, long offset, long endOffset) {
     private long lag() {
       return endOffset - offset;
+    }
+  }
+
+  /** The unfinished jobs that the reset of a queue drops, and the finished ones that it repeats. */
+  private record Effect(long dropped, long repeated, String sentence) {
+    static final Effect NONE = new Effect(0, 0, "");
+
+    static Effect of(ChangePreview preview) {
+      return new Effect(
+          preview.total().unfinished(),
+          preview.total().finished(),
+          QueueDescription.ofReset(preview.partitions()));
+    }
+
+    List<String> lines() {
+      return sentence.isEmpty() ? List.of() : List.of(sentence);
     }
   }
 
@@ -42,22 +62,44 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
       throws InterruptedException {
     requireNoReaders(admin, chosen);
     List<Change> changes = changes(admin, chosen);
-    long dropped = dropped(admin, changes);
-    if (!dryRun) {
-      Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-      changes.forEach(each -> offsets.put(each.partition(), each.offset()));
+    Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+    changes.forEach(each -> offsets.put(each.partition(), each.offset()));
+    boolean isQueue =
+        AdminSession.unless(ErrorCode.GROUP_ID_NOT_FOUND, admin.describeGroup(group))
+            .filter(GroupReport::isQueue)
+            .isPresent();
+    Effect effect = Effect.NONE;
+    boolean asks = !dryRun && questions.isPresent();
+    if (asks || (isQueue && AdminSession.await(admin.previews().canConfirm()))) {
+      ChangePreview preview =
+          AdminSession.await(
+              admin.previews().ofChange(ChangePreview.Action.RESET_OFFSETS, group, offsets));
+      effect = isQueue ? Effect.of(preview) : effect;
+      if (asks) {
+        questions.get().confirm(preview, isQueue ? effect.lines() : lines(preview));
+      }
+    } else if (isQueue) {
+      long dropped = dropped(admin, changes);
+      effect = new Effect(dropped, 0, QueueDescription.dropping(dropped));
+    }
+    if (!dryRun && !asks) {
       AdminSession.await(admin.resetOffsets(group, offsets));
     }
-    show(changes, dropped, output, out);
+    show(changes, effect, output, out);
   }
 
-  /** The number of a queue's unfinished records below the new offsets; 0 for other groups. */
+  /** The sentences about the records that a consumer group would read again or skip. */
+  private static List<String> lines(ChangePreview preview) {
+    ChangePreview.Counts records = preview.total();
+    return records.finished() + records.unfinished() == 0
+        ? List.of()
+        : List.of(
+            "records that %s reads again: %s; that it skips: %s"
+                .formatted(Escapes.show(preview.name()), records.finished(), records.unfinished()));
+  }
+
+  /** The number of a queue's unfinished records below the new offsets, for a broker of 0.11.0. */
   private long dropped(Admin admin, List<Change> changes) throws InterruptedException {
-    if (AdminSession.unless(ErrorCode.GROUP_ID_NOT_FOUND, admin.describeGroup(group))
-        .filter(GroupReport::isQueue)
-        .isEmpty()) {
-      return 0;
-    }
     long dropped = 0;
     for (Change each : changes) {
       if (each.was() >= 0 && each.was() < each.offset()) {
@@ -136,7 +178,7 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
     return offsets.getOrDefault(partition, -1L);
   }
 
-  private void show(List<Change> changes, long dropped, OutputOption output, PrintWriter out) {
+  private void show(List<Change> changes, Effect effect, OutputOption output, PrintWriter out) {
     if (output.isJson()) {
       JsonArray rows = new JsonArray();
       changes.forEach(
@@ -149,7 +191,11 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
                       .put("lag", each.lag())));
       JsonObject json =
           new JsonObject().put("group", group).put("dryRun", dryRun).put("partitions", rows);
-      out.println((dropped > 0 ? json.put("dropped", dropped) : json).encode());
+      if (effect.dropped() > 0) {
+        json.put("dropped", effect.dropped());
+      }
+      out.println(
+          (effect.repeated() > 0 ? json.put("repeated", effect.repeated()) : json).encode());
     } else {
       Instant time = target.time();
       out.println(
@@ -167,9 +213,7 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
                   each.endOffset(),
                   each.lag()));
       table.lines().forEach(out::println);
-      if (dropped > 0) {
-        out.println(QueueDescription.dropping(dropped));
-      }
+      effect.lines().forEach(out::println);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.millrace.cli.common.ExitCode;
 import io.millrace.cli.common.OutputOption;
 import io.millrace.cli.common.Subcommand;
 import io.millrace.cli.common.TopicPartitionsOption;
+import io.millrace.cli.common.YesOption;
 import io.millrace.client.Admin;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
@@ -41,11 +42,14 @@ final class GroupResetCommand extends Subcommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Show the new offsets without committing them.")
   private boolean dryRun;
 
+  @Mixin private YesOption yes;
+
   @Override
   public Integer call() throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       Admin admin = session.admin();
-      new GroupReset(group, target, dryRun).run(admin, partitions.chosen(admin), output, out());
+      new GroupReset(group, target, dryRun, yes.questions(admin))
+          .run(admin, partitions.chosen(admin), output, out());
     }
     return ExitCode.OK;
   }

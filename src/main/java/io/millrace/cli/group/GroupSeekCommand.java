@@ -6,6 +6,7 @@ import io.millrace.cli.common.ExitCode;
 import io.millrace.cli.common.OutputOption;
 import io.millrace.cli.common.Subcommand;
 import io.millrace.cli.common.TopicPartitionsOption;
+import io.millrace.cli.common.YesOption;
 import io.millrace.client.Admin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -51,6 +52,8 @@ final class GroupSeekCommand extends Subcommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Show the new offsets without committing them.")
   private boolean dryRun;
 
+  @Mixin private YesOption yes;
+
   @Override
   public Integer call() throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
@@ -64,7 +67,7 @@ final class GroupSeekCommand extends Subcommand implements Callable<Integer> {
             ErrorCode.INVALID_REQUEST,
             "group '" + group + "' has no committed offset in any topic; name some with --topics");
       }
-      new GroupReset(group, target, dryRun).run(admin, chosen, output, out());
+      new GroupReset(group, target, dryRun, yes.questions(admin)).run(admin, chosen, output, out());
     }
     return ExitCode.OK;
   }

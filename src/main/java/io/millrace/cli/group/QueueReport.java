@@ -103,7 +103,9 @@ public final class QueueReport {
             counts.withheld(),
             counts.locked(),
             counts.delayed(),
-            counts.dead() + counts.moving(),
+            counts.deadLetters() == ShareCounts.UNKNOWN
+                ? UNKNOWN
+                : counts.deadLetters() + counts.moving(),
             counts.waiting() == 0 ? UNKNOWN : age(QueueDescription.behindMsOf(partitions)));
     table.row(
         Stream.concat(Stream.of(first), figures.map(each -> isKnown ? each : UNKNOWN)).toArray());

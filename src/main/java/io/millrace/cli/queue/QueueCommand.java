@@ -7,6 +7,8 @@ import io.millrace.cli.common.Escapes;
 import io.millrace.cli.common.ExitCode;
 import io.millrace.cli.common.OutputOption;
 import io.millrace.cli.common.Table;
+import io.millrace.cli.common.YesOption;
+import io.millrace.cli.group.GroupDeletion;
 import io.millrace.cli.group.GroupSettingNotes;
 import io.millrace.cli.group.QueueReport;
 import io.millrace.cli.records.RecordFormat;
@@ -183,12 +185,14 @@ public final class QueueCommand extends CommandGroup {
       sortOptions = false)
   void delete(
       @Mixin ClientOptions client,
+      @Mixin YesOption yes,
       @Parameters(paramLabel = "QUEUE", description = "The queue's name.") String group)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       Admin admin = session.admin();
       // The description fails for a consumer group of that name.
-      AdminSession.await(admin.queues().describe(group).compose(queue -> admin.deleteGroup(group)));
+      AdminSession.await(admin.queues().describe(group));
+      GroupDeletion.run(admin, group, yes.questions(admin));
       print("deleted: " + group);
       GroupSettingNotes.afterDeletion(admin, group).ifPresent(this::print);
     }

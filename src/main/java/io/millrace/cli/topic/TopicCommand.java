@@ -1,6 +1,7 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.common.AdminSession;
+import io.millrace.cli.common.ChangeQuestions;
 import io.millrace.cli.common.ClientOptions;
 import io.millrace.cli.common.CommandGroup;
 import io.millrace.cli.common.DeletionOptions;
@@ -20,6 +21,7 @@ import io.millrace.client.KeyHistoryStatus;
 import io.millrace.client.TopicChange;
 import io.millrace.client.TopicDetails;
 import io.millrace.client.TopicDetails.PartitionDetails;
+import io.millrace.model.ChangePreview;
 import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
@@ -397,9 +399,19 @@ public final class TopicCommand extends CommandGroup {
           List<String> topics)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
+      Optional<ChangeQuestions> questions = deletion.questions(session.admin());
       for (TopicName name : topics.stream().distinct().map(TopicName::new).toList()) {
         try {
-          if (deletion.confirmRecords(session.admin(), name, Map.of())) {
+          if (questions.isPresent()) {
+            questions
+                .get()
+                .change(
+                    ChangePreview.Action.DELETE_TOPIC,
+                    name.value(),
+                    Map.of(),
+                    DeletionOptions::lines);
+            print("deleted: " + name);
+          } else if (deletion.confirmRecords(session.admin(), name, Map.of())) {
             AdminSession.await(session.admin().deleteTopic(name));
             print("deleted: " + name);
           }

@@ -1,6 +1,7 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.common.AdminSession;
+import io.millrace.cli.common.ChangeQuestions;
 import io.millrace.cli.common.ClientOptions;
 import io.millrace.cli.common.DeletionOptions;
 import io.millrace.cli.common.ExitCode;
@@ -11,15 +12,18 @@ import io.millrace.cli.common.TopicPartitionsOption;
 import io.millrace.cli.group.GroupReport;
 import io.millrace.cli.records.PlaceOption;
 import io.millrace.client.Admin;
+import io.millrace.model.ChangePreview;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,6 +65,11 @@ final class TopicDeleteRecordsCommand extends Subcommand implements Callable<Int
     try (AdminSession session = new AdminSession(client)) {
       List<TopicPartition> chosen =
           TopicPartitionsOption.chosen(session.admin(), new TopicName(topic), partitions);
+      Optional<ChangeQuestions> questions = deletion.questions(session.admin());
+      if (questions.isPresent()) {
+        show(asPreviewed(questions.get(), chosen));
+        return ExitCode.OK;
+      }
       Map<TopicPartition, Long> ends = ends(session.admin(), chosen);
       Map<Integer, Long> previewed = new HashMap<>();
       chosen.forEach(each -> previewed.put(each.partition(), ends.getOrDefault(each, -1L)));
@@ -74,6 +83,22 @@ final class TopicDeleteRecordsCommand extends Subcommand implements Callable<Int
     }
     show(starts);
     return ExitCode.OK;
+  }
+
+  /** Deletes after a question, and returns the new log start offsets. */
+  private Map<TopicPartition, Long> asPreviewed(
+      ChangeQuestions questions, List<TopicPartition> chosen) throws InterruptedException {
+    Admin admin = questions.admin();
+    Map<TopicPartition, Long> ends = new HashMap<>();
+    chosen.forEach(each -> ends.put(each, -1L));
+    ends.putAll(ends(admin, chosen));
+    ChangePreview preview =
+        AdminSession.await(
+            admin.previews().ofChange(ChangePreview.Action.DELETE_RECORDS, topic, ends));
+    Iterator<Long> next = questions.confirm(preview, DeletionOptions.lines(preview)).iterator();
+    Map<TopicPartition, Long> starts = new LinkedHashMap<>();
+    preview.partitions().forEach(each -> starts.put(each.partition(), next.next()));
+    return starts;
   }
 
   /** Where to end; nothing for partitions of which all records go. */

@@ -15,6 +15,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.GroupOverview.Figures;
+import io.millrace.model.ChangePreview.Seen;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.NodeId;
@@ -47,7 +48,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** The operations that list, describe and delete groups, and read and change their offsets. */
 public final class GroupAdmin {
@@ -83,16 +83,10 @@ public final class GroupAdmin {
   /**
    * A reset of a group's offsets in one topic.
    *
-   * @param from the committed offsets before it
-   * @param to one for each partition
+   * @param partitions all of the topic
    * @param memberCount the members that have to stop first; 0 if none reads the topic
-   * @param dropped for a queue, the numbers of unfinished records below the new offsets
    */
-  public record Reset(
-      Map<TopicPartition, Long> from,
-      List<OffsetCommit> to,
-      int memberCount,
-      Map<TopicPartition, Long> dropped) {}
+  public record Reset(List<Seen> partitions, int memberCount, boolean isOfQueue) {}
 
   /**
    * The groups that the client may describe, by id.
@@ -303,51 +297,46 @@ public final class GroupAdmin {
   public Future<Reset> resetToTime(
       String group, String topic, long timestampMs, boolean validateOnly) {
     Future<List<OffsetCommit>> to = offsetsAt(access.requireTopic(READ, topic), timestampMs);
-    Future<Optional<GroupReply.Described>> described =
-        requests
-            .ask(new GroupRequest.Describe(group))
-            .map(Optional::of)
-            .recover(
-                cause ->
-                    StreamException.of(cause).code() == ErrorCode.GROUP_ID_NOT_FOUND
-                        ? Future.succeededFuture(Optional.empty())
-                        : Future.failedFuture(cause));
-    Future<Map<TopicPartition, Long>> from =
-        described.compose(
-            found ->
-                found.filter(each -> each.type() == GroupType.SHARE).isPresent()
-                    ? new QueueAdmin(services, access).starts(group)
-                    : offsets(group, List.of())
-                        .map(
-                            all ->
-                                all.stream()
-                                    .collect(
-                                        Collectors.toMap(
-                                            CommittedOffset::partition, CommittedOffset::offset))));
+    Future<Optional<GroupReply.Described>> described = find(group);
     Future<Reset> plan =
-        whileLeased(Future.all(to, from))
+        whileLeased(Future.all(to, described))
             .compose(
-                known ->
-                    described.result().filter(each -> each.type() == GroupType.SHARE).isPresent()
-                        ? new QueueAdmin(services, access).dropped(group, to.result())
-                        : Future.succeededFuture(Map.<TopicPartition, Long>of()))
+                known -> {
+                  Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+                  to.result().forEach(each -> offsets.put(each.partition(), each.offset()));
+                  return new GroupEffects(services, access).ofReset(group, offsets);
+                })
             .map(
-                dropped ->
+                seen ->
                     new Reset(
-                        from.result(),
-                        to.result(),
+                        seen,
                         described.result().map(found -> blockingMembers(found, topic)).orElse(0),
-                        dropped));
+                        described
+                            .result()
+                            .filter(each -> each.type() == GroupType.SHARE)
+                            .isPresent()));
     return validateOnly
         ? plan
         : plan.compose(
             wanted ->
-                reset(group, wanted.to())
+                reset(group, to.result())
                     .map(
                         results -> {
                           results.forEach(GroupAdmin::requireMoved);
                           return wanted;
                         }));
+  }
+
+  /** Describes a group, if there is one. */
+  Future<Optional<GroupReply.Described>> find(String group) {
+    return requests
+        .ask(new GroupRequest.Describe(group))
+        .map(Optional::of)
+        .recover(
+            cause ->
+                StreamException.of(cause).code() == ErrorCode.GROUP_ID_NOT_FOUND
+                    ? Future.succeededFuture(Optional.empty())
+                    : Future.failedFuture(cause));
   }
 
   /** All members, unless they are consumers and none of them reads the topic. */

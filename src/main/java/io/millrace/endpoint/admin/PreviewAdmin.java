@@ -1,5 +1,7 @@
 package io.millrace.endpoint.admin;
 
+import io.millrace.bus.report.Reports;
+import io.millrace.bus.report.SegmentReport;
 import io.millrace.bus.report.UndoReport;
 import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.OffsetsRequest;
@@ -16,6 +18,7 @@ import io.millrace.model.config.LiveSettings;
 import io.millrace.model.config.RetentionChange;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicHints;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
@@ -49,7 +52,11 @@ public final class PreviewAdmin {
   private final ClientAccess access;
 
   /** A change of one topic: of its settings, or by the offset at which each partition begins. */
-  private record Change(TopicImage topic, RetentionChange retention, IntToLongFunction start) {}
+  private record Change(
+      TopicImage topic,
+      RetentionChange retention,
+      boolean agesFromAppend,
+      IntToLongFunction start) {}
 
   public PreviewAdmin(AdminServices services, NodeSettings settings, ClientAccess access) {
     this.services = services;
@@ -71,6 +78,7 @@ public final class PreviewAdmin {
             new Change(
                 topic,
                 NO_CHANGE,
+                false,
                 partition -> orEnd(beforeOffsets.getOrDefault(partition, otherwise)))));
   }
 
@@ -148,7 +156,8 @@ public final class PreviewAdmin {
     RetentionChange retention =
         settings.checkRetention(topic, next).withOldTimestamps(settings.ofTopic(topic), next);
     return retention.keepsLess()
-        ? Stream.of(new Change(topic, retention, partition -> 0))
+        ? Stream.of(
+            new Change(topic, retention, TopicSettings.agesFromAppend(next), partition -> 0))
         : Stream.empty();
   }
 
@@ -163,6 +172,7 @@ public final class PreviewAdmin {
     List<PartitionId> ids = new ArrayList<>();
     List<OffsetsRequest.Entry> localStarts = new ArrayList<>();
     List<OffsetsRequest.Entry> youngEnough = new ArrayList<>();
+    Map<PartitionId, Long> appendedSince = new HashMap<>();
     for (Change change : changes) {
       long maxAgeMs = change.retention().maxAgeMs();
       long firstKeptMs =
@@ -179,13 +189,17 @@ public final class PreviewAdmin {
                     ? OffsetsRequest.EARLIEST_LOCAL
                     : OffsetsRequest.EARLIEST));
         youngEnough.add(new OffsetsRequest.Entry(id, firstKeptMs));
+        if (maxAgeMs >= 0 && change.agesFromAppend()) {
+          appendedSince.put(id, firstKeptMs);
+        }
       }
     }
     Future<LogsReply> logs =
         services.clients().partitions().describeLogs(ids, services.inMs(TIMEOUT_MS));
     Future<Iterator<OffsetResult>> starts = offsets(localStarts);
     Future<Iterator<OffsetResult>> young = offsets(youngEnough);
-    return Future.all(logs, starts, young)
+    Future<Map<NodeId, SegmentReport>> appends = appends(appendedSince);
+    return Future.all(logs, starts, young, appends)
         .compose(
             answered -> {
               LaterDeletions later = new LaterDeletions();
@@ -193,13 +207,27 @@ public final class PreviewAdmin {
               List<DeletionPreview> previews = new ArrayList<>();
               for (Change change : changes) {
                 DeletionPreview preview =
-                    sum(change, described, starts.result(), young.result(), later);
+                    sum(
+                        change,
+                        described,
+                        starts.result(),
+                        young.result(),
+                        appends.result(),
+                        later);
                 if (preview.records() > 0 || preview.storedBytes() > 0 || preview.isIncomplete()) {
                   previews.add(preview);
                 }
               }
               return later.addTo(previews, services.clients().reports());
             });
+  }
+
+  private Future<Map<NodeId, SegmentReport>> appends(Map<PartitionId, Long> sinceMs) {
+    return sinceMs.isEmpty()
+        ? Future.succeededFuture(Map.of())
+        : SegmentReport.ask(
+                services.clients().reports(), SegmentReport.APPENDS, new SegmentReport(sinceMs))
+            .map(Reports::byNode);
   }
 
   private Future<Iterator<OffsetResult>> offsets(List<OffsetsRequest.Entry> entries) {
@@ -215,6 +243,7 @@ public final class PreviewAdmin {
       Iterator<LogsReply.Result> logs,
       Iterator<OffsetResult> localStarts,
       Iterator<OffsetResult> youngEnough,
+      Map<NodeId, SegmentReport> appends,
       LaterDeletions later) {
     RetentionChange retention = change.retention();
     long records = 0;
@@ -230,10 +259,19 @@ public final class PreviewAdmin {
         uncounted++;
         continue;
       }
-      PartitionExtent extent =
-          extent(change.topic().partitionId(partition.partition()), log.log(), localStart.offset());
+      PartitionId id = change.topic().partitionId(partition.partition());
+      PartitionExtent extent = extent(id, log.log(), localStart.offset());
+      // Without the leader's word on its appends, the timestamps give an upper bound.
+      long firstAppended =
+          partition
+              .leader()
+              .map(appends::get)
+              .map(report -> report.offsets().get(id))
+              .orElse(Long.MAX_VALUE);
       long start =
-          Math.max(change.start().applyAsLong(partition.partition()), orEnd(young.offset()));
+          Math.max(
+              change.start().applyAsLong(partition.partition()),
+              Math.min(orEnd(young.offset()), firstAppended));
       if (retention.maxBytes() >= 0) {
         start = Math.max(start, extent.firstWithin(retention.maxBytes()));
       }

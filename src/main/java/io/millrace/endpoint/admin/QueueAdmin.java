@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** The operations that describe and configure queues, and look at and purge their records. */
@@ -374,46 +375,27 @@ public final class QueueAdmin {
     return new TreeMap<>(settings.given());
   }
 
-  /** The first unfinished offsets of a queue. */
-  Future<Map<TopicPartition, Long>> starts(String group) {
-    return figures(group)
+  /** Lists unfinished records from an offset on, in those of the partitions that a queue reads. */
+  Future<Map<TopicPartition, ShareStatus>> unfinished(
+      String group, Map<TopicPartition, PartitionId> chosen, ToLongFunction<PartitionId> first) {
+    return finder
+        .find(
+            group,
+            chosen,
+            id ->
+                new ShareInspection(
+                    id,
+                    first.applyAsLong(id),
+                    ShareInspection.ALL,
+                    ShareInspection.MAX_RECORDS,
+                    false),
+            0,
+            services.inMs(FIGURES_TIMEOUT_MS))
         .map(
             all ->
                 all.stream()
-                    .collect(
-                        Collectors.toMap(
-                            QueuePartition::partition, each -> each.status().startOffset())));
-  }
-
-  /**
-   * The numbers of unfinished records that a reset to these offsets drops, where they are known.
-   */
-  Future<Map<TopicPartition, Long>> dropped(String group, List<OffsetCommit> to) {
-    Map<TopicPartition, Long> offsets =
-        to.stream().collect(Collectors.toMap(OffsetCommit::partition, OffsetCommit::offset));
-    return partitions(group)
-        .compose(
-            all -> {
-              all.keySet().retainAll(offsets.keySet());
-              return finder.find(
-                  group,
-                  all,
-                  id ->
-                      new ShareInspection(
-                          id, 0, ShareInspection.ALL, ShareInspection.MAX_RECORDS, false),
-                  0,
-                  services.inMs(FIGURES_TIMEOUT_MS));
-            })
-        .map(
-            all ->
-                all.stream()
-                    .filter(QueuePartition::isKnown)
-                    .collect(
-                        Collectors.toMap(
-                            QueuePartition::partition,
-                            each ->
-                                each.status()
-                                    .unfinishedBelow(offsets.getOrDefault(each.partition(), 0L)))));
+                    .filter(each -> each.status().error() != ErrorCode.NOT_FOUND)
+                    .collect(Collectors.toMap(QueuePartition::partition, QueuePartition::status)));
   }
 
   /** Makes a queue without members begin again at these offsets, all or none. */

@@ -5,10 +5,10 @@ import io.millrace.endpoint.admin.GroupDescription;
 import io.millrace.endpoint.admin.GroupOverview;
 import io.millrace.endpoint.admin.GroupOverview.Figures;
 import io.millrace.endpoint.admin.GroupProgress;
+import io.millrace.model.ChangePreview.Seen;
 import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupReply.DescribedMember;
 import io.millrace.model.group.GroupReply.Listed;
-import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.group.PartitionProgress;
@@ -96,16 +96,18 @@ final class GroupJson {
 
   static JsonObject of(String topic, GroupAdmin.Reset reset) {
     JsonArray moves = new JsonArray();
-    for (OffsetCommit to : reset.to()) {
-      long from = reset.from().getOrDefault(to.partition(), -1L);
+    for (Seen seen : reset.partitions()) {
       moves.add(
           new JsonObject()
-              .put("partition", to.partition().partition())
-              .put("from", numberIf(from >= 0, from))
-              .put("to", JsonReply.number(to.offset())));
+              .put("partition", seen.partition().partition())
+              .put("topicId", seen.topicId())
+              .put("from", numberIf(seen.from() >= 0, seen.from()))
+              .put("to", JsonReply.number(seen.to()))
+              .put("finished", JsonReply.number(seen.counts().finished()))
+              .put("unfinished", JsonReply.number(seen.counts().unfinished()))
+              .put("exact", seen.counts().isExact()));
     }
     int members = reset.memberCount();
-    long dropped = reset.dropped().values().stream().mapToLong(Long::longValue).sum();
     return new JsonObject()
         .put("topic", topic)
         .put("partitions", moves)
@@ -113,7 +115,7 @@ final class GroupJson {
         .put(
             "message",
             members == 0
-                ? QueueDescription.dropping(dropped)
+                ? (reset.isOfQueue() ? QueueDescription.ofReset(reset.partitions()) : "")
                 : "the group has "
                     + (members == 1 ? "1 member" : members + " members")
                     + ", whose next commits would undo the move; stop them first");

@@ -57,6 +57,7 @@ final class HttpErrors {
           ErrorCode.PRODUCER_FENCED,
           ErrorCode.INVALID_TXN_STATE,
           ErrorCode.APPEND_CONDITION_FAILED,
+          ErrorCode.PREVIEW_OUTDATED,
           ErrorCode.TRANSACTION_ABORTABLE);
 
   /** Statuses of errors that are temporary. */

@@ -2,9 +2,8 @@ package io.millrace.endpoint.http;
 
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.model.ErrorCode;
+import io.millrace.endpoint.admin.PartitionDeletions;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.ServerSettings;
@@ -56,32 +55,16 @@ final class RecordDeletions {
                             id.partition(),
                             partitions.deleteRecords(id, UP_TO_HIGH_WATERMARK, deadlineNanos)))
             .toList();
-    Future.join(starts)
-        .recover(cause -> Future.failedFuture(notAll(starts, StreamException.of(cause))))
-        .onSuccess(done -> JsonReply.send(context, 200, deleted(topic, starts)))
+    PartitionDeletions.ofAll(starts)
+        .onSuccess(all -> JsonReply.send(context, 200, deleted(topic, all)))
         .onFailure(context::fail);
   }
 
-  private static StreamException notAll(List<Future<Long>> starts, StreamException cause) {
-    return new StreamException(
-        cause.code(),
-        "%s of %s partitions still have their records%s: %s"
-            .formatted(
-                starts.stream().filter(Future::failed).count(),
-                starts.size(),
-                cause.code().retriable() || cause.code() == ErrorCode.UNKNOWN_OUTCOME
-                    ? "; send the request again"
-                    : "",
-                cause.getMessage()));
-  }
-
-  private static JsonObject deleted(TopicImage topic, List<Future<Long>> starts) {
+  private static JsonObject deleted(TopicImage topic, List<Long> starts) {
     JsonArray described = new JsonArray();
     for (int i = 0; i < starts.size(); i++) {
       described.add(
-          new JsonObject()
-              .put("partition", i)
-              .put("startOffset", JsonReply.number(starts.get(i).result())));
+          new JsonObject().put("partition", i).put("startOffset", JsonReply.number(starts.get(i))));
     }
     return new JsonObject().put("name", topic.name().value()).put("partitions", described);
   }

@@ -1,5 +1,7 @@
 package io.millrace.model.share;
 
+import io.millrace.model.ChangePreview.Seen;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -53,6 +55,25 @@ public record QueueDescription(
         .mapToLong(QueuePartition::behindMs)
         .max()
         .orElse(0);
+  }
+
+  /** The sentence about the records that a reset drops or repeats; empty if it does neither. */
+  public static String ofReset(List<Seen> partitions) {
+    long dropped = partitions.stream().mapToLong(each -> each.counts().unfinished()).sum();
+    long repeated = partitions.stream().mapToLong(each -> each.counts().finished()).sum();
+    String about = partitions.stream().allMatch(each -> each.counts().isExact()) ? "" : "up to ";
+    List<String> parts = new ArrayList<>();
+    if (dropped > 0) {
+      parts.add(
+          "the reset drops %s%s unfinished %s, which the queue will never deliver"
+              .formatted(about, dropped, dropped == 1 ? "record" : "records"));
+    }
+    if (repeated > 0) {
+      parts.add(
+          "%s%s finished %s again"
+              .formatted(about, repeated, repeated == 1 ? "job runs" : "jobs run"));
+    }
+    return String.join("; ", parts);
   }
 
   /** The sentence about a reset that drops so many unfinished records; empty for none. */

@@ -39,6 +39,8 @@ public final class QueueJson {
     json.put("lag", number(isKnown ? counts.lag() : -1));
     counts.unfinished().forEach((state, count) -> json.put(state, number(isKnown ? count : -1)));
     json.put("dead", number(isKnown ? counts.dead() : -1));
+    json.put("deadLetters", number(isKnown ? counts.deadLetters() : -1));
+    json.put("goneDeadLetters", number(isKnown ? counts.goneDeadLetters() : -1));
     json.put("behindMs", number(isKnown ? QueueDescription.behindMsOf(partitions) : -1));
     return json;
   }

@@ -222,6 +222,12 @@ public final class Features {
    */
   public static final String AUTOMATIC_SETTINGS = "automaticSettings";
 
+  /** The server knows previewChange and confirmChange. */
+  public static final String CONFIRMATIONS = "confirmations";
+
+  /** The server knows countQueue. */
+  public static final String DEAD_LETTER_COUNTS = "deadLetterCounts";
+
   /** The features that tell a cluster of 0.11.0 or later, which has all the earlier ones too. */
   public static final List<String> REQUIRED = List.of(LATEST_ROWS);
 

@@ -20,6 +20,8 @@ import io.millrace.protocol.stream.message.BatchesProduced;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.ChangeAcls;
+import io.millrace.protocol.stream.message.ChangeConfirmed;
+import io.millrace.protocol.stream.message.ChangePreviewed;
 import io.millrace.protocol.stream.message.ChangeQuotas;
 import io.millrace.protocol.stream.message.CheckNodeStop;
 import io.millrace.protocol.stream.message.CheckUndo;
@@ -31,8 +33,10 @@ import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.Committed;
 import io.millrace.protocol.stream.message.CompareLink;
 import io.millrace.protocol.stream.message.ConditionFailed;
+import io.millrace.protocol.stream.message.ConfirmChange;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.CountClients;
+import io.millrace.protocol.stream.message.CountQueue;
 import io.millrace.protocol.stream.message.CreatePartitions;
 import io.millrace.protocol.stream.message.CreateReplicatedTopic;
 import io.millrace.protocol.stream.message.CreateTopic;
@@ -141,6 +145,7 @@ import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
 import io.millrace.protocol.stream.message.PresenceLost;
 import io.millrace.protocol.stream.message.PresenceSet;
+import io.millrace.protocol.stream.message.PreviewChange;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Previewed;
@@ -162,6 +167,7 @@ import io.millrace.protocol.stream.message.PromoteLink;
 import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.PurgeTrash;
 import io.millrace.protocol.stream.message.QueueAltered;
+import io.millrace.protocol.stream.message.QueueCounted;
 import io.millrace.protocol.stream.message.QueueDescribed;
 import io.millrace.protocol.stream.message.QueueInspected;
 import io.millrace.protocol.stream.message.QueueRecords;
@@ -389,6 +395,10 @@ public enum MessageType {
   FORECAST_DELETIONS(ForecastDeletions.class, 0xb53a209ecc76d781L),
   DELETIONS_FORECAST(DeletionsForecast.class, 0xb7ec12c6a74f7324L),
   PREVIEWED(Previewed.class, 0x86955dd17e13bf64L),
+  PREVIEW_CHANGE(PreviewChange.class, 0xef5638c86ceace62L),
+  CHANGE_PREVIEWED(ChangePreviewed.class, 0x408a493b4316bcc1L),
+  CONFIRM_CHANGE(ConfirmChange.class, 0x2b156ab01c26f09cL),
+  CHANGE_CONFIRMED(ChangeConfirmed.class, 0x9730c9332a4b1ae7L),
   REBALANCE_CLUSTER(RebalanceCluster.class, 0x6c3d1a72f4efca95L),
   CLUSTER_REBALANCED(ClusterRebalanced.class, 0x5c6ce6622d1a9eadL),
   DESCRIBE_SETTINGS(DescribeSettings.class, 0x2325486e54cec20fL),
@@ -420,6 +430,8 @@ public enum MessageType {
   PRESENCE_LOST(PresenceLost.class, 0x079b43035d530a03L),
   DESCRIBE_QUEUE(DescribeQueue.class, 0xf7bf37dc41351f62L),
   QUEUE_DESCRIBED(QueueDescribed.class, 0xaae16917e35611bbL),
+  COUNT_QUEUE(CountQueue.class, 0x4ca66a858c11b5dfL),
+  QUEUE_COUNTED(QueueCounted.class, 0x14efba604fe9df57L),
   PEEK_QUEUE(PeekQueue.class, 0x7a3d3ddf57a7f0f4L),
   PURGE_QUEUE(PurgeQueue.class, 0xfbc94d2dc1bd646bL),
   HANDLE_DEAD_LETTERS(HandleDeadLetters.class, 0x77196af17d44d290L),

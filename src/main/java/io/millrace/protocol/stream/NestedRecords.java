@@ -26,6 +26,7 @@ import io.millrace.protocol.stream.message.MirrorEntry;
 import io.millrace.protocol.stream.message.MirrorGapEntry;
 import io.millrace.protocol.stream.message.MirrorPartitionEntry;
 import io.millrace.protocol.stream.message.MoveDescription;
+import io.millrace.protocol.stream.message.NewOffset;
 import io.millrace.protocol.stream.message.NewStart;
 import io.millrace.protocol.stream.message.NodeDescription;
 import io.millrace.protocol.stream.message.PartitionDescription;
@@ -45,6 +46,7 @@ import io.millrace.protocol.stream.message.QuotaEntry;
 import io.millrace.protocol.stream.message.RefusedRange;
 import io.millrace.protocol.stream.message.RestoredRange;
 import io.millrace.protocol.stream.message.RoundBatch;
+import io.millrace.protocol.stream.message.SeenPartition;
 import io.millrace.protocol.stream.message.SequencedBatch;
 import io.millrace.protocol.stream.message.SetAsideFolder;
 import io.millrace.protocol.stream.message.SettingDescription;
@@ -81,7 +83,9 @@ final class NestedRecords {
               LastDelivery::new,
               RestoredRange::new,
               AclEntry::new,
+              NewOffset::new,
               NewStart::new,
+              SeenPartition::new,
               TopicPreview::new,
               AcquiredRange::new,
               BlockedPartition::new,

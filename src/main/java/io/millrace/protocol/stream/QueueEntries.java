@@ -9,9 +9,11 @@ import io.millrace.model.share.Run;
 import io.millrace.model.share.ShareCounts;
 import io.millrace.model.share.ShareObstacle;
 import io.millrace.model.share.ShareStatus;
+import io.millrace.protocol.stream.message.QueueCounted;
 import io.millrace.protocol.stream.message.QueuePartitionEntry;
 import io.millrace.protocol.stream.message.QueueRunEntry;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -65,11 +67,22 @@ public final class QueueEntries {
   }
 
   public static List<QueuePartition> toPartitions(List<QueuePartitionEntry> entries) {
-    return entries.stream().map(QueueEntries::toPartition).toList();
+    return entries.stream()
+        .map(entry -> toPartition(entry, ShareCounts.UNKNOWN, ShareCounts.UNKNOWN))
+        .toList();
+  }
+
+  public static List<QueuePartition> toPartitions(QueueCounted reply) {
+    Iterator<Long> present = reply.getDeadLetters().iterator();
+    Iterator<Long> gone = reply.getGoneDeadLetters().iterator();
+    return reply.getPartitions().stream()
+        .map(entry -> toPartition(entry, present.next(), gone.next()))
+        .toList();
   }
 
   /** Obstacles that a later release adds are left out. */
-  private static QueuePartition toPartition(QueuePartitionEntry entry) {
+  private static QueuePartition toPartition(
+      QueuePartitionEntry entry, long deadLetters, long goneDeadLetters) {
     Map<ShareObstacle, String> obstacles = new EnumMap<>(ShareObstacle.class);
     for (ShareObstacle obstacle : ShareObstacle.values()) {
       String sentence = entry.getObstacles().get(obstacle.name());
@@ -93,7 +106,9 @@ public final class QueueEntries {
                 entry.getLocked(),
                 entry.getDelayed(),
                 entry.getMoving(),
-                entry.getDead()),
+                entry.getDead(),
+                deadLetters,
+                goneDeadLetters),
             obstacles,
             entry.getRuns().stream()
                 .map(

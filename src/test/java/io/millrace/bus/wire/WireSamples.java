@@ -168,7 +168,7 @@ final class WireSamples {
       case INSPECT_SHARES -> inspect(new ShareInspection(PARTITION, 5, 90, 10, true));
       case DEAD_LETTERS ->
           inspect(new ShareInspection(PARTITION, 5, 90, 0, false, DeadLetterAction.CLAIM, 3, 9));
-      case SHARES_INSPECTED -> sharesInspected();
+      case SHARES_INSPECTED, SHARES_COUNTED -> sharesInspected(kind);
       case CONDITIONAL_APPEND, FIND_KEYS, KEYS_FOUND, KEYED_READ, KEYED_READ_DONE -> ofKeys(kind);
       default -> ofCluster(kind);
     };
@@ -292,7 +292,8 @@ final class WireSamples {
     return new ShardRequest.InspectShares(11, LOOP, "jobs", List.of(entry), 77, DEADLINE_NANOS);
   }
 
-  private static BusMessage sharesInspected() {
+  private static BusMessage sharesInspected(WireKind kind) {
+    ShareCounts counts = new ShareCounts(1, 2, 3, 4, 5, 6);
     ShareStatus status =
         new ShareStatus(
             ErrorCode.NONE,
@@ -302,7 +303,7 @@ final class WireSamples {
             100,
             7,
             1L << 41,
-            new ShareCounts(1, 2, 3, 4, 5, 6),
+            kind == WireKind.SHARES_COUNTED ? counts.withDeadLetters(7, 8) : counts,
             Map.of(ShareObstacle.KEY_WINDOW, "one key fills the window"),
             List.of(new Run(5, 6, RecordState.DELAYED, 2, 1L << 41)),
             3);

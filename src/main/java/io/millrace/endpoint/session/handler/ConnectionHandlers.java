@@ -72,6 +72,8 @@ final class ConnectionHandlers {
           Features.STORE_CLAIMS,
           Features.PREVIEWS,
           Features.DELETION_FORECASTS,
+          Features.CONFIRMATIONS,
+          Features.DEAD_LETTER_COUNTS,
           Features.RESTORE_RECORDS,
           Features.MESSAGE_IDS,
           Features.SPLITS,

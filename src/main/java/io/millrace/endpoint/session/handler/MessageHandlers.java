@@ -19,6 +19,7 @@ import io.millrace.endpoint.access.ClusterOutlines;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.access.RegistryAccess;
 import io.millrace.endpoint.admin.BackupAdmin;
+import io.millrace.endpoint.admin.ConfirmedChanges;
 import io.millrace.endpoint.admin.ErasureAdmin;
 import io.millrace.endpoint.admin.GroupAdmin;
 import io.millrace.endpoint.admin.LinkAdmin;
@@ -56,8 +57,10 @@ import io.millrace.protocol.stream.message.CheckUndo;
 import io.millrace.protocol.stream.message.ClaimStore;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.CompareLink;
+import io.millrace.protocol.stream.message.ConfirmChange;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.CountClients;
+import io.millrace.protocol.stream.message.CountQueue;
 import io.millrace.protocol.stream.message.CreatePartitions;
 import io.millrace.protocol.stream.message.CreateReplicatedTopic;
 import io.millrace.protocol.stream.message.CreateTopic;
@@ -123,6 +126,7 @@ import io.millrace.protocol.stream.message.PlaceRecords;
 import io.millrace.protocol.stream.message.PlanMoves;
 import io.millrace.protocol.stream.message.PlanTraffic;
 import io.millrace.protocol.stream.message.Pong;
+import io.millrace.protocol.stream.message.PreviewChange;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Produce;
@@ -288,6 +292,8 @@ public final class MessageHandlers implements MessageDispatcher {
     add(SplitTopic.class, SplitAdmin.NEEDS, TopicHandlers::splitTopic);
     add(DescribeSplits.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeSplits);
     add(DescribeTopicLoads.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeTopicLoads);
+    add(PreviewChange.class, ConfirmedChanges.NEEDS, PreviewHandlers::change);
+    add(ConfirmChange.class, ConfirmedChanges.NEEDS, PreviewHandlers::confirm);
   }
 
   private void addKeys() {
@@ -397,6 +403,7 @@ public final class MessageHandlers implements MessageDispatcher {
     add(Erase.class, ErasureAdmin.TO_ERASE, ErasureHandlers::erase);
     add(DescribeErasure.class, ErasureAdmin.TO_DESCRIBE, ErasureHandlers::describe);
     add(DescribeQueue.class, QueueAdmin.TO_DESCRIBE, QueueAdminHandlers::describe);
+    add(CountQueue.class, QueueAdmin.TO_DESCRIBE, QueueAdminHandlers::count);
     add(PeekQueue.class, QueueAdmin.TO_PEEK, QueueAdminHandlers::peek);
     add(PurgeQueue.class, QueueAdmin.TO_PURGE, QueueAdminHandlers::purge);
     add(

@@ -5,16 +5,20 @@ import io.millrace.endpoint.admin.QueueAdmin;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.share.QueueRange;
+import io.millrace.model.share.ShareCounts;
 import io.millrace.model.share.ShareInspection;
 import io.millrace.protocol.stream.QueueEntries;
 import io.millrace.protocol.stream.message.AlterQueue;
+import io.millrace.protocol.stream.message.CountQueue;
 import io.millrace.protocol.stream.message.DescribeQueue;
 import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.QueueAltered;
+import io.millrace.protocol.stream.message.QueueCounted;
 import io.millrace.protocol.stream.message.QueueDescribed;
 import io.millrace.protocol.stream.message.QueueInspected;
+import java.util.List;
 
 /** The handlers of an operator's requests about queues. */
 final class QueueAdminHandlers {
@@ -35,6 +39,23 @@ final class QueueAdminHandlers {
                 queue.memberCount(),
                 queue.settings(),
                 QueueEntries.of(queue.partitions())));
+  }
+
+  static Call<?> count(SessionLoop loop, CountQueue message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).describe(message.getGroup()),
+        queue -> {
+          List<ShareCounts> counts =
+              queue.partitions().stream().map(each -> each.status().counts()).toList();
+          return new QueueCounted(
+              message.getRequestId(),
+              queue.state(),
+              queue.memberCount(),
+              queue.settings(),
+              QueueEntries.of(queue.partitions()),
+              counts.stream().map(ShareCounts::deadLetters).toList(),
+              counts.stream().map(ShareCounts::goneDeadLetters).toList());
+        });
   }
 
   static Call<?> peek(SessionLoop loop, PeekQueue message, ClientAccess access) {
