@@ -288,7 +288,13 @@ public final class Partition {
     boolean leads = isChosen && canLead() && tier.reachesPointer() && !tier.awaitsTakeover();
     boolean follows = !isChosen && image.leader().isPresent() && offline.isEmpty();
     if (role.isChangedBy(image, leads, follows)) {
-      stopRole("the partition's leader changed before the batch was committed");
+      if (leads && role.ledJustBefore(image)) {
+        // Its log is the same, so the waiting writes can still be committed.
+        role.stop();
+        onRoleStopped();
+      } else {
+        stopRole("the partition's leader changed before the batch was committed");
+      }
       role.begin(image, leads, follows, tier.keepsHistory());
     }
     replication.onImage(image);
@@ -324,8 +330,12 @@ public final class Partition {
 
   private void stopRole(String reason) {
     role.stop();
-    flush.endDeferral();
     acknowledgements.failAll(reason);
+    onRoleStopped();
+  }
+
+  private void onRoleStopped() {
+    flush.endDeferral();
     appender.close();
     consumerFetches.fireAll();
     replicaWatchers.fireAll();

@@ -92,6 +92,14 @@ final class ReplicaRole {
   }
 
   /**
+   * Whether this replica leads in the epoch just before an image's, as when a move has removed a
+   * follower. After a gap, another leader may have replaced its uncommitted records.
+   */
+  boolean ledJustBefore(PartitionImage image) {
+    return leader != null && image.leaderEpoch() == leaderEpoch + 1;
+  }
+
+  /**
    * Begins the role of an image, after {@link #stop}.
    *
    * @param keepsHistory whether an object store has the records below the log's start

@@ -38,6 +38,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionReplicationTest {
@@ -113,6 +114,22 @@ class PartitionReplicationTest {
     assertThat(answers)
         .extracting(BatchResult::error)
         .containsExactly(ErrorCode.UNKNOWN_OUTCOME, ErrorCode.UNKNOWN_OUTCOME);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, NONE", "3, UNKNOWN_OUTCOME"})
+  void shouldKeepWaitingWritesOnlyIfNoOtherNodeCanHaveLed(int epoch, ErrorCode outcome) {
+    // given
+    follow(SELF, 1);
+    partition.append(
+        TestBatches.of(1), Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), answers::add);
+
+    // when
+    follow(SELF, epoch);
+    fetch(3, epoch, 1, 1);
+
+    // then
+    assertThat(answers).extracting(BatchResult::error).containsExactly(outcome);
   }
 
   @Test
