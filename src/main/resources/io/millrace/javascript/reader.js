@@ -225,6 +225,7 @@ export class Reader {
   permissionsChanged() {
     if (!this.#wasOpen) return;
     if (this.#table) return void this.#restartTable('permissions');
+    /** @type {Gap[]} */
     const gaps = this.positions.map(({ topic, partition, offset }) => savable({ topic, partition, fromOffset: 0n, toOffset: offset, cause: 'permissions' }));
     // They cover the waiting gaps of an earlier change, but not those of other causes.
     this.#lastingGaps = [...this.#lastingGaps.filter(({ cause }) => cause !== 'permissions'), ...gaps];
