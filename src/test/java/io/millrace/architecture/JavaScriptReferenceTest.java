@@ -42,8 +42,13 @@ final class JavaScriptReferenceTest {
       } else if (export.matches()) {
         page.append("\n## ").append(prefix).append(export.group(2)).append("\n\n");
         page.append(comment.isEmpty() ? "" : comment + "\n\n");
-        page.append("```ts\n").append(line.replaceAll("^export | \\{$", "")).append("\n```\n");
-        page.append(line.endsWith("{") ? "\n| member | description |\n|---|---|\n" : "");
+        String declaration = line.replaceAll("^export | \\{$", "");
+        if (!declaration.equals("interface " + export.group(2))) { // Else the heading says it all.
+          page.append("```ts\n")
+              .append(declaration)
+              .append(line.endsWith("{") ? "\n```\n\n" : "\n```\n");
+        }
+        page.append(line.endsWith("{") ? "| member | description |\n|---|---|\n" : "");
       } else if (line.startsWith("  ")) {
         String member = line.strip().replaceAll(";$", "").replace("|", "\\|");
         page.append("| `").append(member).append("` | ").append(comment).append(" |\n");

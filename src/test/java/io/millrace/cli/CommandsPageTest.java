@@ -40,6 +40,7 @@ final class CommandsPageTest {
       "| `--output=FORM` | The output format: text or json (default: text). |";
   private static final int SYNOPSIS_WIDTH = 80;
   private static final int UNWRAPPED_WIDTH = 2000;
+  private static final int MAX_LISTED_ARGUMENTS = 4;
   private static final int MIN_SHARED_ROWS = 5;
 
   private final StringBuilder page = new StringBuilder(INTRODUCTION);
@@ -145,7 +146,11 @@ final class CommandsPageTest {
 
   private void addArguments(CommandSpec command) {
     List<String> rows = printedRows(command);
-    addTable("argument", rows);
+    if (rows.isEmpty() || rows.size() > MAX_LISTED_ARGUMENTS) {
+      addTable("argument", rows);
+    } else {
+      addParagraph(rows.stream().map(CommandsPageTest::listItem).collect(joining("\n")));
+    }
     CommandSpec other = similarCommands.get(command);
     if (other != null) {
       String subject = rows.isEmpty() ? "The arguments" : "The other arguments";
@@ -153,6 +158,11 @@ final class CommandsPageTest {
           "%s are as in [%s](#%s)."
               .formatted(subject, other.qualifiedName(), other.qualifiedName("-")));
     }
+  }
+
+  private static String listItem(String row) {
+    String[] cells = row.substring(2, row.length() - 2).split(" \\| ", 2);
+    return "- " + cells[0].replace("\\|", "|") + ": " + cells[1];
   }
 
   private List<String> printedRows(CommandSpec command) {

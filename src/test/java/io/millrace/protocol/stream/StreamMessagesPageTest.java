@@ -63,6 +63,7 @@ final class StreamMessagesPageTest {
           "partition int",
           Set.of("Number of the partition.", "The partition.", "The partition's number."));
 
+  private static final int MAX_LISTED_FIELDS = 4;
   private static final Pattern RETURNED_IN = Pattern.compile("Returned in ([\\w, ]+) or error\\.");
 
   /** The messages that begin with all fields of another one. */
@@ -109,7 +110,7 @@ final class StreamMessagesPageTest {
       String start = common.isEmpty() ? "Only field: " : "After " + names + " comes ";
       return text + start + sentence(others.get(0));
     }
-    return text + (common.isEmpty() ? "" : "Fields after " + names + ":\n\n") + table(others);
+    return text + (common.isEmpty() ? "" : "Fields after " + names + ":\n\n") + listOrTable(others);
   }
 
   private boolean isCommon(Schema.Field field) {
@@ -139,12 +140,15 @@ final class StreamMessagesPageTest {
       }
     }
     return "Fields after those of [%s](#%s):\n\n".formatted(name, name.toLowerCase(Locale.ROOT))
-        + table(fields.subList(inherited.size(), fields.size()))
+        + listOrTable(fields.subList(inherited.size(), fields.size()))
         + text;
   }
 
-  /** The table of fields, with a column for defaults if one of them has a default. */
-  private String table(List<Schema.Field> fields) {
+  /** A list of a few fields, or else a table, with a column for defaults if a field has one. */
+  private String listOrTable(List<Schema.Field> fields) {
+    if (fields.size() <= MAX_LISTED_FIELDS) {
+      return fields.stream().map(field -> "- " + sentence(field)).collect(joining());
+    }
     boolean defaults = fields.stream().anyMatch(Schema.Field::hasDefaultValue);
     String header =
         defaults
