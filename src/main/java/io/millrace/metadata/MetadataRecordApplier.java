@@ -126,7 +126,7 @@ final class MetadataRecordApplier {
       case PartitionsAdded it -> on(it);
       case PartitionsChanged it -> on(it);
       case ProducerIdsAllocated it -> on(it);
-      case SnapshotBegun it -> on(it);
+      case SnapshotBegun _ -> check(false, "SnapshotBegun is not the first record of a snapshot");
     }
   }
 
@@ -440,10 +440,6 @@ final class MetadataRecordApplier {
         record.firstProducerId() == nextProducerId && record.count() > 0,
         "producer ids from " + record.firstProducerId() + " follow those to " + nextProducerId);
     nextProducerId = Math.addExact(nextProducerId, record.count());
-  }
-
-  private void on(SnapshotBegun record) {
-    check(false, "SnapshotBegun is not the first record of a snapshot");
   }
 
   private static void checkVersion(int version) {
