@@ -288,13 +288,9 @@ public final class Partition {
     boolean leads = isChosen && canLead() && tier.reachesPointer() && !tier.awaitsTakeover();
     boolean follows = !isChosen && image.leader().isPresent() && offline.isEmpty();
     if (role.isChangedBy(image, leads, follows)) {
-      if (leads && role.ledJustBefore(image)) {
-        // Its log is the same, so the waiting writes can still be committed.
-        role.stop();
-        onRoleStopped();
-      } else {
-        stopRole("the partition's leader changed before the batch was committed");
-      }
+      // With the same leader and the same log, the waiting writes can still be committed.
+      boolean keepsWrites = leads && role.ledJustBefore(image);
+      stopRole("the partition's leader changed before the batch was committed", keepsWrites);
       role.begin(image, leads, follows, tier.keepsHistory());
     }
     replication.onImage(image);
@@ -329,13 +325,15 @@ public final class Partition {
   }
 
   private void stopRole(String reason) {
-    role.stop();
-    acknowledgements.failAll(reason);
-    onRoleStopped();
+    stopRole(reason, false);
   }
 
-  private void onRoleStopped() {
+  private void stopRole(String reason, boolean keepsWrites) {
+    role.stop();
     flush.endDeferral();
+    if (!keepsWrites) {
+      acknowledgements.failAll(reason);
+    }
     appender.close();
     consumerFetches.fireAll();
     replicaWatchers.fireAll();
