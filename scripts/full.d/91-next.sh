@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the packed JavaScript client with publint and with TypeScript's node10 resolution. Then it builds a Next.js page from the components in
-# docs/build/javascript-client.md and docs/build/presence.md, and opens it in Chromium. Everything goes to target/next.
+# docs/build/javascript-client.md, presence.md and outputs.md, and opens it in Chromium. Everything goes to target/next.
 #
 #   scripts/full.d/91-next.sh [install] [build] [open]
 set -euo pipefail
@@ -38,7 +38,7 @@ cd target/next
 cp "$root"/scripts/full.d/programs/chat/site.mjs "$root"/src/test/resources/javascript/sites/next-page.mjs .
 cp "$root"/src/test/resources/javascript/sites/*.tsx app
 # A block of the guides that begins with a file's name is that file.
-sed "s|127.0.0.1:8080|127.0.0.1:$((PORT + 11))|" "$root"/docs/build/{javascript-client,presence}.md |
+sed "s|127.0.0.1:8080|127.0.0.1:$((PORT + 11))|" "$root"/docs/build/{javascript-client,presence,outputs}.md |
   awk '/^```/ { file = "" } /^\/\/ [A-Za-z\/]+\.(tsx?|mjs)$/ { file = $2 } file { print >file }'
 [[ $# -gt 0 ]] || set -- install build open
 for part in "$@"; do

@@ -2,13 +2,12 @@
 import assert from 'node:assert/strict';
 import { Millrace } from 'millrace';
 import { chromium } from 'playwright-core';
-import { writeAnswer } from './answer.mjs';
 import { PROXY_PORT, admin, run, say, startNode, until, urlOf } from './site.mjs';
 
 const site = `http://127.0.0.1:${PROXY_PORT}/`;
 run('next', 'node', ['node_modules/next/dist/bin/next', 'start', '-H', '127.0.0.1', '-p', PROXY_PORT]);
 await startNode(1, [], 'open');
-for (const [topic, setting] of [['presence', 'presence.enable'], ['answers', 'key.history.enable'], ['bookings', 'key.index.enable']]) {
+for (const [topic, setting] of [['presence', 'presence.enable'], ['answers', 'output.enable'], ['bookings', 'key.index.enable']]) {
   await admin(`/v1/topics/${topic}`, { settings: { [setting]: true } });
 }
 await admin('/v1/topics/bookings/records', { key: 'ann', value: '2' });
@@ -28,11 +27,12 @@ await backend.enter('presence', 'lobby', {}, { subject: 'bot' });
 
 const tokens = Array.from({ length: 2_886 }, (_, i) => `token${i} `);
 let reloaded;
-await writeAnswer(backend, 'ann/17', (function* generate() {
-  yield* tokens.slice(0, 2_100);
-  reloaded = tab.reload();
-  yield* tokens.slice(2_100);
-})());
+const answer = await backend.openOutput('answers', 'ann/17');
+for (const [at, token] of tokens.entries()) {
+  if (at === 2_100) reloaded = tab.reload();
+  await answer.append(token);
+}
+await answer.finish();
 await reloaded;
 assert.equal(await tab.locator('article[aria-busy=false]').textContent(), tokens.join(''));
 await until(async () => assert.deepEqual(await tab.locator('li').allTextContents(), ['ANONYMOUS is typing', 'bot']));

@@ -197,7 +197,8 @@ public final class Authorizer {
   /** Whoever may use a resource may also describe it; who is denied its use may still do so. */
   private static boolean isAbout(Acl acl, Operation operation) {
     Operation own = acl.operation();
-    if (own == operation || own == Operation.ALL) {
+    if (own == (operation == Operation.CANCEL ? Operation.WRITE : operation)
+        || own == Operation.ALL) {
       return true;
     }
     return acl.permission() == Permission.ALLOW

@@ -27,6 +27,7 @@ import io.millrace.cli.records.ConsumeCommand;
 import io.millrace.cli.records.EraseCommand;
 import io.millrace.cli.records.HistoryCommand;
 import io.millrace.cli.records.LatestCommand;
+import io.millrace.cli.records.OutputCommand;
 import io.millrace.cli.records.ProduceCommand;
 import io.millrace.cli.restore.TrashCommand;
 import io.millrace.cli.schema.SchemaCommand;
@@ -203,6 +204,7 @@ public final class MillraceCommand {
     commands.put("consume", ConsumeCommand::new);
     commands.put("latest", LatestCommand::new);
     commands.put("history", HistoryCommand::new);
+    commands.put("output", OutputCommand::new);
     commands.put("bench", BenchCommand::new);
     commands.put("log", LogCommand::new);
     commands.put("verify", VerifyCommand::new);

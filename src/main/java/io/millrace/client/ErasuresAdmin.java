@@ -2,15 +2,23 @@ package io.millrace.client;
 
 import io.millrace.model.ErasureReceipt;
 import io.millrace.model.ErasureStatus;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PrefixPreview;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.DescribeErasure;
 import io.millrace.protocol.stream.message.Erase;
+import io.millrace.protocol.stream.message.ErasePrefix;
 import io.millrace.protocol.stream.message.Erased;
 import io.millrace.protocol.stream.message.ErasureDescribed;
+import io.millrace.protocol.stream.message.PrefixPreviewed;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
+import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,14 +66,52 @@ public final class ErasuresAdmin {
                 offset),
         false,
         Erased.class,
-        reply ->
-            new ErasureReceipt(
-                reply.getErasureId(),
-                reply.getMarkers().stream()
-                    .map(
-                        marker ->
-                            new ErasureReceipt.Marker(marker.getPartition(), marker.getOffset()))
-                    .toList()));
+        ErasuresAdmin::receipt);
+  }
+
+  private static ErasureReceipt receipt(Erased reply) {
+    return new ErasureReceipt(
+        reply.getErasureId(),
+        reply.getMarkers().stream()
+            .map(marker -> new ErasureReceipt.Marker(marker.getPartition(), marker.getOffset()))
+            .toList());
+  }
+
+  /**
+   * Erases all keys that begin with these bytes now. It also needs the permission to read, and
+   * fails with INVALID_REQUEST if the prefix is empty or the topic's keys have a schema.
+   */
+  public Future<ErasureReceipt> erasePrefix(TopicName topic, byte[] prefix) {
+    return askOfPrefix(topic, prefix, false, Erased.class, ErasuresAdmin::receipt);
+  }
+
+  /** Counts the keys and records that {@link #erasePrefix} would erase now. */
+  public Future<PrefixPreview> previewPrefix(TopicName topic, byte[] prefix) {
+    return askOfPrefix(
+        topic,
+        prefix,
+        true,
+        PrefixPreviewed.class,
+        reply -> new PrefixPreview(reply.getKeyCount(), reply.getRecordCount()));
+  }
+
+  private <A extends SpecificRecord, T> Future<T> askOfPrefix(
+      TopicName topic, byte[] prefix, boolean isDryRun, Class<A> expected, Function<A, T> read) {
+    ByteBuffer own = ByteBuffer.wrap(prefix.clone());
+    return requests
+        .isSupported(Features.PREFIX_ERASURE)
+        .compose(
+            isKnown ->
+                isKnown
+                    ? requests.ask(
+                        id -> new ErasePrefix(id, topic.value(), own.duplicate(), isDryRun),
+                        isDryRun,
+                        expected,
+                        read)
+                    : Future.failedFuture(
+                        new StreamException(
+                            ErrorCode.UNSUPPORTED_VERSION,
+                            "the broker runs an older release, which cannot erase by prefix; upgrade all brokers first")));
   }
 
   /**

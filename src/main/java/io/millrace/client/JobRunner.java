@@ -10,11 +10,13 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,9 @@ import org.slf4j.LoggerFactory;
  */
 final class JobRunner implements WorkerStream.Taker {
   private static final Logger LOG = LoggerFactory.getLogger(LoggerNames.JOB_WORKER);
+
+  /** Causes can form a cycle. */
+  private static final int MAX_CAUSES = 16;
 
   private final EventLoop loop;
   private final WorkerStream stream;
@@ -185,7 +190,8 @@ final class JobRunner implements WorkerStream.Taker {
     }
   }
 
-  private void onReturned(Job job, @Nullable Throwable failure) {
+  private void onReturned(Job job, @Nullable Throwable thrown) {
+    Throwable failure = isOfEndedOutput(thrown) ? null : thrown;
     QueueRecord record = job.record;
     if (running.remove(record) == null) {
       return; // It was given up.
@@ -212,6 +218,13 @@ final class JobRunner implements WorkerStream.Taker {
     String text =
         job.cancellation == null ? ClientExceptions.withCauses(failure) : job.cancellation;
     job.record.release(delayMs == 0 ? null : Duration.ofMillis(delayMs), text);
+  }
+
+  /** Whether a job has stopped because its output is finished or cancelled, so that it is done. */
+  private static boolean isOfEndedOutput(@Nullable Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(each -> each instanceof StreamException e && e.code() == ErrorCode.OUTPUT_ENDED);
   }
 
   @Override

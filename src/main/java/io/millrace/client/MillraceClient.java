@@ -141,6 +141,14 @@ public final class MillraceClient {
     return client;
   }
 
+  /** A new client for outputs, with a connection of its own. */
+  public Outputs outputs() {
+    Outputs client =
+        Outputs.on(newLoop(), ClientSettings.of(merged(ClientSettings.all(), Map.of())));
+    clients.add(new ClientOwner.Member(false, client::close, client.closed()));
+    return client;
+  }
+
   /** A new admin client with the shared settings. */
   public Admin admin() {
     return admin(Map.of());

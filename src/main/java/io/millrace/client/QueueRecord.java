@@ -161,6 +161,11 @@ public final class QueueRecord {
             ErrorCode.INVALID_RECORD_STATE, this + " was accepted, released or rejected before"));
   }
 
+  /** The queue. */
+  String group() {
+    return acknowledgements.group();
+  }
+
   String topicId() {
     return topicId;
   }

@@ -23,7 +23,8 @@ public final class TopicPermissions {
    * Operations on all records.
    *
    * @param topic a name, or a prefix that ends with {@code *}
-   * @param operations of READ, WRITE, DESCRIBE, DESCRIBE_CONFIGS and ALL, which means those four
+   * @param operations of READ, WRITE, CANCEL, DESCRIBE, DESCRIBE_CONFIGS and ALL, which means those
+   *     five
    */
   public static TopicPermissions of(String topic, Operation... operations) {
     List<String> names =

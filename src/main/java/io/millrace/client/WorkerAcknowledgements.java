@@ -343,4 +343,8 @@ final class WorkerAcknowledgements {
     }
     send();
   }
+
+  String group() {
+    return stream.group();
+  }
 }

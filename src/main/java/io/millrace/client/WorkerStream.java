@@ -494,4 +494,8 @@ final class WorkerStream implements Connection.Listener {
               acknowledgements.close();
             });
   }
+
+  String group() {
+    return settings.get(QueueWorkerSettings.GROUP_ID);
+  }
 }

@@ -14,6 +14,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.config.OutputTopics;
 import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
@@ -147,6 +148,7 @@ final class TopicRules {
     Map<String, String> changes;
     try {
       PresenceTopics.requireUnchanged(topic.settings(), topic.settings().with(requested));
+      OutputTopics.requireUnchanged(topic.settings(), topic.settings().with(requested));
       changes = settingRules.changes(state, name, topic.settings(), requested);
       settings.checkRetention(topic, settings.ofTopic(name, topic.settings().with(changes)));
     } catch (StreamException e) {

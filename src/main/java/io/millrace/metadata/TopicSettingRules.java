@@ -8,6 +8,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.AutomaticSettings;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.OutputTopics;
 import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.config.RequestSizes;
 import io.millrace.model.config.Setting;
@@ -44,7 +45,9 @@ final class TopicSettingRules {
   Map<String, String> changes(
       MetadataState state, TopicName name, SettingValues now, Map<String, String> requested) {
     Map<String, String> changes =
-        now.effective(PresenceTopics.completed(now, AutomaticIdWindow.completed(now, requested)));
+        now.effective(
+            OutputTopics.completed(
+                now, PresenceTopics.completed(now, AutomaticIdWindow.completed(now, requested))));
     if (StateTopics.holdsState(name, now) || StateTopics.holdsState(name, now.with(changes))) {
       keepState(name, now, changes);
     }
@@ -76,6 +79,7 @@ final class TopicSettingRules {
             throw unreadable(changed, value);
           }
         });
+    OutputTopics.checkQueue(now.with(changes));
     return changes;
   }
 

@@ -13,8 +13,15 @@ public sealed interface ClientCondition {
    * The latest record with the key that all records of the batch share is at this offset; -1
    * requires that the key was never written or is deleted. {@link KeyResult#DELETED}, which only
    * the server asks for, also requires that the index still knows of the deletion.
+   *
+   * @param isUrgent whether a failure holds the key's other conditions back for a moment, so that
+   *     the next try can succeed
    */
-  record KeyOffset(long offset) implements ClientCondition {
+  record KeyOffset(long offset, boolean isUrgent) implements ClientCondition {
+    public KeyOffset(long offset) {
+      this(offset, false);
+    }
+
     public KeyOffset {
       requireAtLeast(KeyResult.DELETED, offset);
     }

@@ -172,7 +172,9 @@ public enum ErrorCode {
   STALE_PARTITION_COUNT(
       111, false, "The topic was split, and the batch is not stored; partition its records again."),
   PREVIEW_OUTDATED(
-      112, false, "The change would do more than its preview said, so nothing was done.");
+      112, false, "The change would do more than its preview said, so nothing was done."),
+  OUTPUT_FENCED(113, false, "The output has a later attempt, has failed, or is gone."),
+  OUTPUT_ENDED(114, false, "The output is finished or cancelled.");
 
   private final int id;
   private final boolean retriable;

@@ -29,7 +29,13 @@ public enum Feature {
   /** The controller hears of each partition's traffic, and balances by it. */
   TRAFFIC_BALANCING(16),
   /** The leaders of queues tell how many dead letters they have now. */
-  DEAD_LETTER_COUNTS(16);
+  DEAD_LETTER_COUNTS(16),
+
+  /** Topics hold outputs, conditions can be urgent, and tickets can allow cancelling. */
+  OUTPUTS(16),
+
+  /** An erasure takes a key prefix. */
+  PREFIX_ERASURE(16);
 
   /**
    * The lowest metadata version at which this release serves. A feature of this version or an

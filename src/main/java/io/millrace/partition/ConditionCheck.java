@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the partition's owner thread.
  */
-record ConditionCheck(Partition partition, ClientCondition condition)
+record ConditionCheck(Partition partition, ClientCondition condition, KeyReservations reservations)
     implements PartitionLog.Precondition {
   @Override
   public @Nullable AppendOutcome check(ByteBuffer batch) {
@@ -31,7 +31,7 @@ record ConditionCheck(Partition partition, ClientCondition condition)
       return new AppendOutcome.Refused(
           ErrorCode.NOT_LEADER_OR_FOLLOWER, PartitionReader.NOT_LEADING);
     }
-    return condition instanceof ClientCondition.KeyOffset ? checkKey(batch) : checkEnd();
+    return condition instanceof ClientCondition.KeyOffset key ? checkKey(batch, key) : checkEnd();
   }
 
   private @Nullable AppendOutcome checkEnd() {
@@ -44,15 +44,23 @@ record ConditionCheck(Partition partition, ClientCondition condition)
             endOffset);
   }
 
-  private @Nullable AppendOutcome checkKey(ByteBuffer batch) {
+  private @Nullable AppendOutcome checkKey(ByteBuffer batch, ClientCondition.KeyOffset expected) {
     KeyIndex index = partition.keyIndex();
     if (index == null) {
       return invalid(TopicSettings.withoutKeyIndex(partition.name().topic()));
     }
     ByteBuffer key = sharedKey(batch);
-    return key == null
-        ? invalid("with ifKeyOffset all records need a key, and the same one")
-        : index.check(key, condition.offset());
+    if (key == null) {
+      return invalid("with ifKeyOffset all records need a key, and the same one");
+    } else if (reservations.isReserved(key) && !expected.isUrgent()) {
+      return new AppendOutcome.Refused(
+          ErrorCode.KEY_INDEX_BEHIND, "another writer of the key goes first; retry shortly");
+    }
+    AppendOutcome outcome = index.check(key, expected.offset());
+    if (expected.isUrgent()) {
+      reservations.onUrgent(key, outcome == null);
+    }
+    return outcome;
   }
 
   /** The key of all records of a batch that is not validated yet, or null. */

@@ -27,6 +27,7 @@ final class PartitionAppender {
   private final PartitionEnvironment environment;
   private final Acknowledgements acknowledgements;
   private final TransactionGate gate;
+  private final KeyReservations reservations;
   private boolean refusesAll;
 
   PartitionAppender(
@@ -34,6 +35,7 @@ final class PartitionAppender {
     this.partition = partition;
     this.environment = environment;
     this.acknowledgements = acknowledgements;
+    this.reservations = new KeyReservations(environment.time());
     this.gate = new TransactionGate(partition.id(), environment.transactions(), this::isFull);
   }
 
@@ -71,7 +73,7 @@ final class PartitionAppender {
       ClientCondition condition,
       @Nullable Preparation prepared,
       BatchResult.Listener listener) {
-    Precondition check = new ConditionCheck(partition, condition);
+    Precondition check = new ConditionCheck(partition, condition, reservations);
     return append(
         batch, Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), check, prepared, listener);
   }

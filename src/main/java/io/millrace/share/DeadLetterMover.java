@@ -20,13 +20,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The mover of a partition's dead letters to their topic, one batch at a time. A record is
  * committed as MOVING, then copied with acks=all, and only then finished: a failure in between can
- * copy it twice, and never loses it.
+ * copy it twice, and never loses it. Before the copy, it ends the outputs of the jobs.
  */
 final class DeadLetterMover {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
@@ -42,6 +43,10 @@ final class DeadLetterMover {
   private final ShareContext context;
   private final Runnable whenMoved;
   private boolean isMoving;
+
+  /** The records whose outputs are ended already, if their copy has failed. */
+  private List<Run> withoutOutputs = List.of();
+
   private long retryNanos;
 
   /**
@@ -63,6 +68,7 @@ final class DeadLetterMover {
     this.context = context;
     this.whenMoved = whenMoved;
     this.retryNanos = context.inMs(0);
+    partition.endOutputsIf(() -> !outputTopics(context, groupId).isEmpty());
   }
 
   /** Moves the next dead letters, if there are any and it is time. */
@@ -76,9 +82,66 @@ final class DeadLetterMover {
     writer.whenWritten(
         failure -> {
           if (failure == null) {
-            move(moving);
+            endOutputs(moving);
           }
         });
+  }
+
+  private static List<TopicImage> outputTopics(ShareContext context, String groupId) {
+    return context.image().get().topics().stream()
+        .filter(topic -> groupId.equals(topic.settings().get(TopicSettings.OUTPUT_QUEUE)))
+        .filter(topic -> topic.readOnlyMirror().isEmpty())
+        .toList();
+  }
+
+  private void endOutputs(List<Run> moving) {
+    List<TopicImage> topics = outputTopics(context, groupId);
+    if (topics.isEmpty() || !withoutOutputs.isEmpty()) {
+      move(topics.isEmpty() ? moving : withoutOutputs);
+      return;
+    }
+    long first = moving.getFirst().firstOffset();
+    long last = moving.getLast().lastOffset();
+    log.read(
+        first,
+        last,
+        READ_BYTES,
+        Isolation.UNCOMMITTED,
+        result -> {
+          RecordSlice slice = sliceOf(result, first);
+          if (slice == null) {
+            return;
+          }
+          long budgetBytes = context.decompressionBudgetBytes();
+          context.run(
+              () ->
+                  DeadJobs.of(
+                      slice, Batch.of(result, slice, last, READ_BYTES), moving, budgetBytes),
+              jobs -> {
+                slice.release();
+                endOutputs(topics, jobs);
+              },
+              cause -> {
+                slice.release();
+                failed("cannot read offset %s: %s".formatted(first, cause.getMessage()));
+              });
+        });
+  }
+
+  private void endOutputs(List<TopicImage> topics, DeadJobs jobs) {
+    context
+        .peers()
+        .failOutputs(
+            topics,
+            jobs.reasons(),
+            error -> {
+              if (error.isError()) {
+                failed("cannot end the outputs of dead letters: " + error.reason());
+              } else {
+                withoutOutputs = jobs.runs();
+                move(jobs.runs());
+              }
+            });
   }
 
   private void move(List<Run> moving) {
@@ -144,13 +207,12 @@ final class DeadLetterMover {
             });
   }
 
-  private void copy(ReadResult result, boolean isStable, List<Run> moving, TopicImage topic) {
+  /** The records of a read; null if it has none, which ends this move. */
+  private @Nullable RecordSlice sliceOf(ReadResult result, long first) {
     RecordSlice slice = result.slice().orElse(null);
-    long first = moving.get(0).firstOffset();
     if (slice == null && result.logStartOffset() > first) {
       partition.onLogStart(result.logStartOffset());
       done();
-      return;
     } else if (slice == null) {
       failed(
           "cannot read offset %s: %s"
@@ -159,6 +221,14 @@ final class DeadLetterMover {
                   result.error() == ErrorCode.NONE
                       ? "the log returns no record yet"
                       : result.reason()));
+    }
+    return slice;
+  }
+
+  private void copy(ReadResult result, boolean isStable, List<Run> moving, TopicImage topic) {
+    long first = moving.get(0).firstOffset();
+    RecordSlice slice = sliceOf(result, first);
+    if (slice == null) {
       return;
     }
     int maxBytes =
@@ -236,6 +306,7 @@ final class DeadLetterMover {
   }
 
   private void done() {
+    withoutOutputs = List.of();
     isMoving = false;
     partition.obstacles().clear(ShareObstacle.DEAD_LETTER_TOPIC);
     writer.flushSoon();

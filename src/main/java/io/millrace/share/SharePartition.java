@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -55,6 +56,7 @@ final class SharePartition {
   private final TimeSource time;
   private final ShareMeters meters;
   private final Obstacles obstacles;
+  private BooleanSupplier hasOutputs = () -> false;
   private ShareConfig config;
   private ShareProgress stored;
   private int longestLockMs;
@@ -434,9 +436,14 @@ final class SharePartition {
     giveUp(run, cause);
   }
 
+  /** Sets the test of whether dead letters end outputs, for which they are MOVING like copies. */
+  void endOutputsIf(BooleanSupplier test) {
+    hasOutputs = test;
+  }
+
   /** Makes records dead letters. */
   void giveUp(Run run, DeadLetterCause cause) {
-    if (config.deadLetterTopic().isPresent()) {
+    if (config.deadLetterTopic().isPresent() || hasOutputs.getAsBoolean()) {
       backlog
           .runs()
           .put(

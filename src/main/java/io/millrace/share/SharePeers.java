@@ -6,9 +6,11 @@ import io.millrace.model.TopicName;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -34,6 +36,10 @@ public interface SharePeers {
 
   /** Appends a batch of dead letters with acks=all. */
   void append(PartitionId partition, ByteBuffer batch, Consumer<BatchResult> whenAnswered);
+
+  /** Ends the outputs of these keys as failed in each topic, with the given reasons. */
+  void failOutputs(
+      List<TopicImage> topics, Map<ByteBuffer, String> reasons, Consumer<GroupError> whenAnswered);
 
   /** Creates a topic that takes dead letters. */
   void createTopic(TopicName name, Consumer<GroupError> whenAnswered);

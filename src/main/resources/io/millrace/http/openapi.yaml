@@ -544,14 +544,97 @@ paths:
             application/json: {schema: {$ref: '#/components/schemas/Preview'}}
         default: {$ref: '#/components/responses/Failure'}
 
+  /v1/topics/{topic}/outputs/{key}:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - name: key
+        in: path
+        required: true
+        description: The rest of the path, including slashes, as percent-encoded UTF-8.
+        schema: {type: string}
+    get:
+      operationId: readOutput
+      tags: [records]
+      summary: Follow an output to its end
+      description: Opens a WebSocket, or else sends server-sent events. The topic needs output.enable=true.
+      parameters:
+        - name: after
+          in: query
+          description: The epoch and the number of pieces after which to resume, as in 12.57. Last-Event-ID takes precedence.
+          schema: {type: string}
+        - name: waitMs
+          in: query
+          description: How long to wait for the opening.
+          schema: {type: integer, minimum: 0, maximum: 86400000, default: 60000}
+      responses:
+        '200':
+          description: The beginning, the pieces and the end, each as one JSON value.
+          content:
+            text/event-stream: {schema: {type: string}}
+        '204': {description: Last-Event-ID is that of the end.}
+        default: {$ref: '#/components/responses/Failure'}
+    put:
+      operationId: openOutput
+      tags: [records]
+      summary: Begin an attempt of an output, and fence earlier ones
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                job: {$ref: '#/components/schemas/OutputJob'}
+            example: {}
+      responses:
+        '200':
+          description: The committed state of the output.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/OutputState'}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      operationId: writeOutput
+      tags: [records]
+      summary: Append to an output, or end it
+      description: A repeated request stores nothing twice.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [epoch, sequence]
+              properties:
+                epoch: {$ref: '#/components/schemas/GivenLong'}
+                sequence: {$ref: '#/components/schemas/GivenLong'}
+                pieces: {type: array, maxItems: 10000, items: {type: string}}
+                state: {type: string, enum: [open, finished, failed], default: open}
+                value: {type: string, description: The result or the reason of an end.}
+            example: {epoch: '0', sequence: '0', pieces: [The answer]}
+      responses:
+        '200':
+          description: The committed state of the output.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/OutputState'}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: cancelOutput
+      tags: [records]
+      summary: Cancel an output, unless it has ended
+      responses:
+        '200':
+          description: The committed state of the output.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/OutputState'}}
+        default: {$ref: '#/components/responses/Failure'}
+
   /v1/topics/{topic}/erasures:
     parameters:
       - {$ref: '#/components/parameters/topic'}
     post:
       operationId: erase
       tags: [records]
-      summary: Erase all records of a key, or one record
-      description: Requires erasure.enable on the topic. Give key, or keyBase64, or partition and offset. It is safe to repeat.
+      summary: Erase a key, all keys with a prefix, or one record
+      description: Requires erasure.enable on the topic. Give one of key, keyBase64, prefix and prefixBase64, or partition and offset. It is safe to repeat.
       requestBody:
         required: true
         content:
@@ -561,18 +644,22 @@ paths:
               properties:
                 key: {type: string, description: "The key. If the topic's keys have a schema, its JSON or bare text."}
                 keyBase64: {type: string, description: The key as it is stored.}
+                prefix: {type: string, minLength: 1, description: The beginning of the keys. They must have no schema.}
+                prefixBase64: {type: string, minLength: 1}
+                dryRun: {type: boolean, default: false, description: 'With a prefix: count its keys and records, and erase nothing.'}
                 partition: {type: integer, minimum: 0}
                 offset: {$ref: '#/components/schemas/GivenLong'}
             example: {key: c-4711}
       responses:
         '200':
-          description: The erasure is committed, so readers no longer get the records.
+          description: The erasure is committed, so readers no longer get the records. It has id and markers, and a dry run has keys and records.
           content:
             application/json:
               schema:
                 type: object
-                required: [id, markers]
                 properties:
+                  keys: {$ref: '#/components/schemas/Long'}
+                  records: {$ref: '#/components/schemas/Long'}
                   id: {type: string, description: The id for the status.}
                   markers: {type: array, items: {$ref: '#/components/schemas/ErasureMarker'}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1322,7 +1409,7 @@ paths:
                     type: object
                     required: [operations]
                     properties:
-                      operations: {type: array, items: {type: string, enum: [read, write, write-all-keys, describe, describe-configs, all]}}
+                      operations: {type: array, items: {type: string, enum: [read, write, write-all-keys, cancel, describe, describe-configs, all]}}
                       keyPrefixes: {type: array, items: {type: string}}
                       where: {type: string}
                       select: {type: string}
@@ -1331,7 +1418,7 @@ paths:
                   type: array
                   items: {type: string}
                   description: Topic names, or prefixes that end in *.
-                operations: {type: array, items: {type: string, enum: [read, write, write-all-keys, describe, describe-configs, all]}}
+                operations: {type: array, items: {type: string, enum: [read, write, write-all-keys, cancel, describe, describe-configs, all]}}
                 keyPrefixes: {type: array, items: {type: string}, description: The page can read only keys with one of these prefixes.}
                 where: {type: string, description: The page reads only records that meet this condition.}
                 select: {type: string, description: The page reads only these fields.}
@@ -2880,6 +2967,23 @@ components:
         default: {type: string, description: The default on this server.}
         accepts: {type: string}
         text: {type: string, description: The setting's description.}
+    OutputJob:
+      type: object
+      description: The delivery that writes an output. It must hold its lock.
+      required: [group, topic, partition, offset, deliveryCount]
+      properties:
+        group: {type: string}
+        topic: {type: string}
+        partition: {type: integer}
+        offset: {$ref: '#/components/schemas/GivenLong'}
+        deliveryCount: {type: integer}
+    OutputState:
+      type: object
+      required: [state, epoch, sequence]
+      properties:
+        state: {type: string, enum: [open, finished, failed, cancelled]}
+        epoch: {$ref: '#/components/schemas/Long'}
+        sequence: {$ref: '#/components/schemas/Long'}
     ErasureMarker:
       type: object
       required: [partition, offset]

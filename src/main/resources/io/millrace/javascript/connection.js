@@ -3,7 +3,7 @@ import { Addresses } from './addresses.js';
 import { MillraceError } from './errors.js';
 import { sendTicket } from './login.js';
 import { Moves } from './moves.js';
-import { Requests, backoffDelayMs, sizeOf, tooLarge, useSchemaVersion } from './requests.js';
+import { Requests, backoffDelayMs, sizeOf, tooLarge, unsupported, useSchemaVersion } from './requests.js';
 import { NodeSearch } from './search.js';
 import { EXPIRED, FINAL_CODES, LEAVING, LOGIN_REFUSED, NODE_FULL, NodeSocket } from './socket.js';
 import { Tickets, describeTicket, isReissued, personOf } from './tickets.js';
@@ -31,7 +31,7 @@ const REQUIRED_FEATURES = ['latestRows'];
  * @typedef {Message & import('./requests.js').Welcome} Welcome
  * @typedef {import('./millrace.js').ConnectionState} ConnectionState
  *
- * @typedef {object} StreamOwner a Reader or a QueueStream
+ * @typedef {object} StreamOwner a Reader, a QueueStream or an OutputStream
  * @property {() => void} open
  * @property {(message: Message) => void} receive
  * @property {() => void} disconnected
@@ -40,6 +40,7 @@ const REQUIRED_FEATURES = ['latestRows'];
  * @property {() => void} [goingAway]
  * @property {() => void} [permissionsChanged]
  * @property {() => void} [commitBeforeMove]
+ * @property {string} [feature] without which the server does not know its messages
  * @property {boolean} [isMovable]
  * @property {boolean} [isCommitting]
  * @property {boolean} [isOutsideGroups]
@@ -175,7 +176,7 @@ export class Connection {
       isDecoded: isDecoded || decode === 'json',
       send,
       open: (message) => {
-        const error = this.#welcomed && tooLarge(sizeOf({ ...message, streamId }), this.#welcomed);
+        const error = this.#welcomed && (unsupported(owner.feature, this.#welcomed) ?? tooLarge(sizeOf({ ...message, streamId }), this.#welcomed));
         if (error) return void owner.end(error);
         if (schemaVersion) send(useSchemaVersion(owner.schemaVersion ?? schemaVersion));
         if (isDecoded) send({ type: 'decodeStream' });

@@ -1,7 +1,7 @@
 /** Requests to erase records, and the markers by which a stream learns of an erasure. */
 import { BYTES, INT, OBJECT, TEXT, WHOLE, check, requireKind, toJson } from './arguments.js';
 import { isUint8Array, savable } from './json.js';
-import { toLookup, toRecord } from './records.js';
+import { toLookup, toPrefix, toRecord } from './records.js';
 
 /**
  * @typedef {Record<string, any>} Fields
@@ -19,19 +19,28 @@ const BOOLEAN = { name: 'a boolean', fits: (value) => typeof value === 'boolean'
 function toTarget(topic, target) {
   requireKind('topic', topic, TEXT);
   requireKind('the target', target, OBJECT);
-  check(target, { key: BYTES, partition: INT, offset: WHOLE });
-  const { key, partition, offset } = target;
+  check(target, { key: BYTES, prefix: BYTES, partition: INT, offset: WHOLE });
+  const { key, prefix, partition, offset } = target;
   // A member that is undefined by mistake must not widen the erasure from one record to its key.
   const names = Object.keys(target).sort().join();
   if (names === 'key' && key != null) return { ...toLookup(topic, key, false), exact: isUint8Array(key) };
+  if (names === 'prefix' && prefix != null) return { type: 'erasePrefix', topic, ...toPrefix(prefix) };
   if (names === 'offset,partition' && (partition ?? -1) >= 0 && (offset ?? -1) >= 0) return { topic, partition: Number(partition), offset: String(offset) };
-  throw new TypeError('erase needs either {key}, or the {partition, offset} of one record, and no other member');
+  throw new TypeError('erase needs either {key}, {prefix}, or the {partition, offset} of one record, and no other member');
 }
 
 /** @type {(request: Request, topic: string, target: Fields) => Promise<Fields>} */
 export async function erase(request, topic, target) {
   const { erasureId, markers = [] } = await request({ type: 'erase', ...toTarget(topic, target) });
   return { id: erasureId, markers: markers.map((/** @type {Fields} */ { partition, offset }) => savable({ partition, offset: BigInt(offset) })) };
+}
+
+/** @type {(request: Request, topic: string, target: Fields) => Promise<Fields>} */
+export async function previewErasure(request, topic, target) {
+  const message = toTarget(topic, target);
+  if (message.type !== 'erasePrefix') throw new TypeError('previewErasure needs {prefix}');
+  const { keyCount, recordCount } = await request({ ...message, dryRun: true });
+  return { keys: Number(keyCount), records: Number(recordCount) };
 }
 
 /** @type {(request: Request, topic: string, erasureId: string, options: Fields) => Promise<Fields>} */

@@ -119,8 +119,37 @@ export interface Erasure {
   covers(record: Pick<ReceivedRecord, 'topic' | 'partition' | 'offset' | 'key'>): boolean;
 }
 
-/** All records of a key, or one record. A string also names the forms that the topic's key schema gives it. */
-export type ErasureTarget = { key: string | Uint8Array } | { partition: number; offset: bigint | number };
+/** The end of an output. The value is the result or the reason, as a string if it is UTF-8. */
+export interface OutputEnd {
+  state: 'finished' | 'failed' | 'cancelled' | 'expired';
+  value: string | Uint8Array;
+}
+
+export interface OutputOptions {
+  /** Discards the pieces so far, since a new attempt has begun. Without it, the loop then throws OUTPUT_FENCED. */
+  onRestart?: () => unknown;
+  /** How long to wait for the opening before the output counts as expired: by default 60,000, at most a day. */
+  waitMs?: number;
+}
+
+/** The pieces of an output for one loop, which ends with the output. A piece is a string if it is UTF-8. */
+export interface OutputReader extends AsyncIterable<string | Uint8Array>, Disposable {
+  /** It needs no loop. It fails with CLOSED if reading stops before the end. */
+  readonly ended: Promise<OutputEnd>;
+  close(): void;
+}
+
+/** One attempt to write an output. Calls resolve when they are committed, and need not wait for each other. After one has failed, all later ones fail. */
+export interface OutputWriter {
+  /** Fails with OUTPUT_ENDED after a cancellation, and with OUTPUT_FENCED once a later attempt has begun. */
+  append(piece: string | Uint8Array): Promise<void>;
+  finish(result?: string | Uint8Array): Promise<void>;
+  /** Readers get the reason. A failed output can be opened again. */
+  fail(reason?: string | Uint8Array): Promise<void>;
+}
+
+/** All records of a key, all keys with a prefix, or one record. A key that is a string also names the forms that the topic's key schema gives it. */
+export type ErasureTarget = { key: string | Uint8Array } | { prefix: string | Uint8Array } | { partition: number; offset: bigint | number };
 
 export interface CommittedErasure {
   /** For describeErasure. */
@@ -140,7 +169,7 @@ export interface ErasureStatus {
 /** The permissions of a ticket for a topic, or for a prefix that ends with an asterisk. Leave out a restriction to lift it; undefined is a TypeError. */
 export interface TicketPermission {
   topic: string;
-  operations: ('read' | 'write' | 'write-all-keys' | 'describe' | 'describe-configs' | 'all')[];
+  operations: ('read' | 'write' | 'write-all-keys' | 'cancel' | 'describe' | 'describe-configs' | 'all')[];
   keyPrefixes?: string[];
   /** By default those of keyPrefixes. */
   writeKeyPrefixes?: string[];
@@ -526,10 +555,25 @@ export class Millrace extends EventTarget {
   sendTransaction(recordsByTopic: Record<string, RecordToSend[]>, options?: TransactionOptions): Promise<void>;
 
   /**
+   * Begins an attempt of an output in a topic with output.enable, and fences earlier ones. A job opens the output with its key, while it holds its lock.
+   * It fails with OUTPUT_ENDED if the output is finished or cancelled; a job whose handler throws that error is accepted.
+   */
+  openOutput(topic: string, owner: string | QueueRecord): Promise<OutputWriter>;
+
+  /** Reads an output from its beginning, and resumes after a lost connection. */
+  output(topic: string, key: string, options?: OutputOptions): OutputReader;
+
+  /** Cancels an output, which need not have been opened. It resolves with cancelled, or with the end that the output had before. */
+  cancelOutput(topic: string, key: string): Promise<OutputEnd['state']>;
+
+  /**
    * Erases records of a topic with erasure.enable, and resolves when reads leave them out. It needs DELETE on the topic, and a ticket cannot erase.
    * After UNKNOWN_OUTCOME, call it again: that also erases the records that the key has got meanwhile.
    */
   erase(topic: string, target: ErasureTarget): Promise<CommittedErasure>;
+
+  /** Counts what erase would remove now. A prefix also needs READ on the topic. */
+  previewErasure(topic: string, target: { prefix: string | Uint8Array }): Promise<{ keys: number; records: number }>;
 
   /** Whether an erasure's bytes are gone. With rewriteNow, the replicas do not wait for their next scheduled rewrite. */
   describeErasure(topic: string, id: string, options?: { rewriteNow?: boolean }): Promise<ErasureStatus>;

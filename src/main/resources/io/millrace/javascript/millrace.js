@@ -6,11 +6,12 @@
  */
 import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, tableOptions } from './arguments.js';
 import { Connection } from './connection.js';
-import { describeErasure, erase } from './erasure.js';
+import { describeErasure, erase, previewErasure } from './erasure.js';
 import { MillraceError } from './errors.js';
 import { readHistory } from './history.js';
 import { endTickets, issueTicket } from './issuer.js';
 import { LiveTable } from './live-table.js';
+import { OutputReader, openOutput, outputName } from './outputs.js';
 import { PresenceRows } from './presence.js';
 import { QueueStream } from './queue.js';
 import { Reader } from './reader.js';
@@ -168,9 +169,29 @@ export class Millrace extends EventTarget {
     return this.#writes.flush();
   }
 
+  async openOutput(topic, owner, surplus = undefined) {
+    refuseSurplus(surplus);
+    return openOutput(this.#requests, topic, owner);
+  }
+
+  output(topic, key, options = {}, surplus = undefined) {
+    refuseSurplus(surplus);
+    return new OutputReader((Kind, subscription) => this.#addReader(Kind, subscription), outputName(topic, key), options);
+  }
+
+  async cancelOutput(topic, key, surplus = undefined) {
+    refuseSurplus(surplus);
+    return (await this.#requests.add({ type: 'cancelOutput', ...outputName(topic, key) })).state;
+  }
+
   async erase(topic, target, surplus = undefined) {
     refuseSurplus(surplus);
     return erase((message) => this.#requests.add(message), topic, target);
+  }
+
+  async previewErasure(topic, target, surplus = undefined) {
+    refuseSurplus(surplus);
+    return previewErasure((message) => this.#requests.add(message, performance.now(), { changes: '' }), topic, target);
   }
 
   async describeErasure(topic, id, options = {}, surplus = undefined) {

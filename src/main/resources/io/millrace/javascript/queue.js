@@ -86,6 +86,25 @@ function toRanges(unsent) {
 }
 
 /**
+ * The lock and the queue of each record that a program may still hold.
+ * @type {WeakMap<object, {lock: Lock, group: string}>}
+ */
+const ownersOfJobs = new WeakMap();
+
+/**
+ * The delivery of a job, as openOutput names it.
+ * @type {(job: any) => object}
+ */
+export function deliveryOf(job) {
+  const owner = ownersOfJobs.get(job);
+  if (!owner) throw new TypeError("expected the output's key, or a job as a worker has received it");
+  const { topic, partition, first, deliveryCount } = owner.lock.delivery;
+  // After a postponement, the next delivery has the same count.
+  if (owner.lock.isSettled) throw new MillraceError('INVALID_RECORD_STATE', 'the job is no longer held, so it cannot open its output');
+  return { group: owner.group, topic, partition, offset: String(first), deliveryCount };
+}
+
+/**
  * One subscription across connections. A record waits here until the program takes it. Meanwhile its lock is renewed, and if the program
  * will not take it, it goes back with its attempt. Acknowledgements that are made together share a request, and none waits for another.
  */
@@ -304,6 +323,7 @@ export class QueueStream {
     const nowMs = performance.now();
     /** @type {Lock} */
     const lock = { record, delivery: { topic, topicId, partition, first: offset, last: offset, deliveryCount }, startMs: nowMs, askedMs: nowMs, neededMs: nowMs };
+    ownersOfJobs.set(record, { lock, group: this.#options.group });
     return lock;
   }
 

@@ -1,4 +1,4 @@
-import type { ConnectionState, Decoded, Millrace, ReceivedRecord } from './millrace.js';
+import type { ConnectionState, Decoded, Millrace, OutputEnd, ReceivedRecord } from './millrace.js';
 
 export interface ViewOptions {
   topic: string;
@@ -50,6 +50,20 @@ export function useStream<Value = unknown>(client: Millrace, options: StreamOpti
 
 /** The rows of a topic with key.index.enable. When keys or where change, the last rows stay until the new ones are complete. */
 export function useTable<Value = unknown>(client: Millrace, options: TableOptions): Table<Value>;
+
+export interface Output {
+  /** The pieces of the present attempt, joined as UTF-8. */
+  text: string;
+  /** It is waiting until the first piece. */
+  state: 'waiting' | 'open' | OutputEnd['state'];
+  /** The result or the reason, after the end. */
+  value: OutputEnd['value'] | null;
+  /** The reason why it cannot be read. The hook tries again. */
+  error: Error | null;
+}
+
+/** An output as it grows. Its text starts over with each attempt, and is empty once it has expired. */
+export function useOutput(client: Millrace, options: { topic: string; key: string; waitMs?: number }): Output;
 
 export function useConnection(client: Millrace): ConnectionState;
 

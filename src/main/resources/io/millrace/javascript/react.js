@@ -2,7 +2,7 @@
 import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import { warnIgnored, withListsCopied } from './arguments.js';
 import { roomView, stayIn, toPeople } from './rooms.js';
-import { streamView, tableView } from './views.js';
+import { outputView, streamView, tableView } from './views.js';
 
 /** @typedef {import('./millrace.js').Millrace} Millrace */
 
@@ -20,6 +20,9 @@ function useView(create, client, options) {
 
 /** @type {(client: Millrace, options: Parameters<typeof streamView>[1]) => object} */
 export const useStream = (client, options) => useView(streamView, client, options);
+
+/** @type {(client: Millrace, options: Parameters<typeof outputView>[1]) => object} */
+export const useOutput = (client, options) => useView(outputView, client, options);
 
 /**
  * The last rows stay while the table is loaded for other keys or another condition.

@@ -16,7 +16,7 @@ const MAX_ITEMS = 65_536;
 
 /**
  * The kinds of requests. One that changes nothing is sent again on the next connection. An idempotent one is also sent again after a retriable error.
- * @type {Record<string, {changes?: string, isIdempotent?: boolean, hasTimeout?: boolean, isRepeatedBySender?: boolean}>}
+ * @type {Record<string, {changes?: string, isIdempotent?: boolean, hasTimeout?: boolean, isRepeatedBySender?: boolean, feature?: string}>}
  */
 const REQUESTS = {
   produceRecords: { changes: 'the records', hasTimeout: true },
@@ -29,6 +29,10 @@ const REQUESTS = {
   acknowledge: { changes: 'the acknowledgement', isIdempotent: true },
   acknowledgeFailure: { changes: 'the acknowledgement', isIdempotent: true },
   erase: { changes: 'the erasure' },
+  erasePrefix: { changes: 'the erasure', feature: 'prefixErasure' },
+  openOutput: { isIdempotent: true, feature: 'outputs' },
+  writeOutput: { isIdempotent: true, feature: 'outputs' },
+  cancelOutput: { isIdempotent: true, feature: 'outputs' },
   setPresence: { isIdempotent: true },
   encodeRecords: { isIdempotent: true },
 };
@@ -40,6 +44,7 @@ const REQUESTS = {
  *
  * @typedef {object} Traits the rules of a request of a stream, beside those of its kind
  * @property {boolean} [isIdempotent]
+ * @property {string} [changes] empty if it changes nothing
  * @property {boolean} [isHeld] true if hold has counted its records already
  * @property {boolean} [isInDoubt] true if it repeats a request that may have had its effect
  * @property {number | 'latest'} [schemaVersion] as which a lookup reads values, or encodeRecords writes them
@@ -88,6 +93,12 @@ export function tooLarge({ bytes, items }, { maxFrameBytes }) {
   if (bytes > maxFrameBytes) return new MillraceError('FRAME_TOO_LARGE', `the call has ${bytes} bytes as JSON, the server takes ${maxFrameBytes}`);
   return items > MAX_ITEMS ? new MillraceError('FRAME_TOO_LARGE', `the call has ${items} records, headers or other entries, the server takes ${MAX_ITEMS}`) : null;
 }
+
+/**
+ * The error for a message that the server does not know, and would answer by closing the connection; null if it knows it.
+ * @type {(feature: string | undefined, welcome: Welcome) => MillraceError | null}
+ */
+export const unsupported = (feature, { features }) => (!feature || features.includes(feature) ? null : new MillraceError('UNSUPPORTED_VERSION', `the broker runs an older release, which lacks the feature ${feature}; upgrade all brokers first`));
 
 /**
  * The wait after so many failures in a row. It doubles from the first to the longest, and is drawn from the upper half.
@@ -249,7 +260,7 @@ export class Requests {
     this.#onLoss(error);
     for (const request of this.#pending.values()) {
       const { changes, isIdempotent } = request.kind;
-      request.isInDoubt ||= request.isUnanswered && changes !== undefined;
+      request.isInDoubt ||= request.isUnanswered && Boolean(changes);
       request.isUnanswered = false;
       if (request.isInDoubt ? !isIdempotent : this.#limits.maxBlockMs === 0) this.#fail(request, error);
       else this.#post(request);
@@ -314,7 +325,7 @@ export class Requests {
     request.expiry = setTimeout(() => this.#expire(request), Math.min(Math.ceil(leftMs), MAX_TIMER_MS));
     if (!welcome || request.kind.isReady?.() === false) return;
     const { schemaVersion } = request.kind;
-    const error = tooLarge(request.size, welcome);
+    const error = unsupported(request.kind.feature, welcome) ?? tooLarge(request.size, welcome);
     if (error) return this.#fail(request, error);
     request.isUnanswered = true;
     if (schemaVersion) this.#write(toJson({ ...useSchemaVersion(schemaVersion), requestId: request.requestId }));

@@ -59,6 +59,42 @@ export const tableView = (client, { topic, schemaVersion, decode = schemaVersion
   }
 });
 
+const NO_OUTPUT = { text: '', state: 'waiting', value: null, error: null };
+
+/** @type {(client: Millrace, options: {topic: string, key: string, waitMs?: number}) => View} */
+export const outputView = (client, { topic, key, ...options }) => toView(NO_OUTPUT, (publish) => {
+  /** @type {import('./millrace.js').OutputReader | undefined} */
+  let reader;
+  const recovery = recoveryOf(client, read);
+  async function read() {
+    /** @type {Members} */
+    let shown = NO_OUTPUT;
+    let decoder = new TextDecoder();
+    const show = (/** @type {Members} */ changes) => {
+      shown = { ...shown, ...changes };
+      publish(() => shown);
+    };
+    const onRestart = () => {
+      decoder = new TextDecoder();
+      show({ text: '' });
+    };
+    try {
+      reader = client.output(topic, key, { ...options, onRestart });
+      for await (const piece of reader) show({ state: 'open', text: shown.text + (typeof piece === 'string' ? piece : decoder.decode(piece, { stream: true })) });
+      const end = await reader.ended;
+      show(end.state === 'expired' ? { ...end, text: '' } : end);
+    } catch (error) {
+      show({ ...NO_OUTPUT, error });
+      recovery.onFailure(error);
+    }
+  }
+  read();
+  return () => {
+    recovery.stop();
+    reader?.close();
+  };
+});
+
 /**
  * Follows the last records of a key, and returns the function that stops it. The last argument collects the erasures that arrive while a page is
  * loaded, since that page and the content that is still shown may have their records.

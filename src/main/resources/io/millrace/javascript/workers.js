@@ -171,6 +171,7 @@ export class JobWorker {
       await this.#handler.call(undefined, job, signal);
       return null;
     } catch (error) {
+      if (/** @type {any} */ (error)?.name === 'OUTPUT_ENDED') return null; // Its output is finished or cancelled, so the job is done.
       return error || new Error(`the handler has thrown ${error}`);
     }
   };

@@ -72,7 +72,7 @@ class AuthorizerPropertyTest {
                 "2001:db8::/32",
                 Acl.ANY_HOST,
                 Acl.ANY_HOST),
-            Arbitraries.of(Operation.class),
+            Arbitraries.of(Operation.ofAcls()),
             Arbitraries.of(Permission.ALLOW, Permission.ALLOW, Permission.DENY))
         .as(Acl::new)
         .set()
@@ -84,7 +84,7 @@ class AuthorizerPropertyTest {
     return Combinators.combine(
             Arbitraries.of(ANN, new Principal("bob"), SUPER_USER),
             Arbitraries.of("10.0.0.1", "10.0.0.2", "2001:db8:0:0:0:0:0:1"),
-            Arbitraries.of(Operation.class).filter(operation -> operation != Operation.ALL),
+            Arbitraries.of(Operation.ofAcls()).filter(operation -> operation != Operation.ALL),
             types(),
             names())
         .as(Question::new)

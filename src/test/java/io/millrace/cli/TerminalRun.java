@@ -7,6 +7,7 @@ import io.millrace.cli.node.LogExportCommand;
 import io.millrace.cli.records.ConsumeCommand;
 import io.millrace.cli.records.HistoryCommand;
 import io.millrace.cli.records.LatestCommand;
+import io.millrace.cli.records.OutputCommand;
 import io.millrace.server.StartChecks;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -63,6 +64,10 @@ public final class TerminalRun {
     CommandLine latest = line.getSubcommands().get("latest");
     if (latest != null) {
       latest.<LatestCommand>getCommand().output = out;
+    }
+    CommandLine output = line.getSubcommands().get("output");
+    if (output != null) {
+      output.<OutputCommand>getCommand().output = out;
     }
     CommandLine log = line.getSubcommands().get("log");
     if (log != null) {

@@ -70,7 +70,10 @@ final class SplitFeaturesTest {
           row("erasure", KEEPS)
               .settings("erasure.enable=true", "erasure.hide.keyless.markers=true"),
           row("queues without key order", KEEPS)
-              .settings("queue.retention.ms=1000", "errors.deadletterqueue.group.enable=true"),
+              .settings(
+                  "queue.retention.ms=1000",
+                  "errors.deadletterqueue.group.enable=true",
+                  "output.queue=q"),
           row("tiered storage and backups", KEEPS)
               .settings(
                   "remote.storage.enable=true",
@@ -133,7 +136,7 @@ final class SplitFeaturesTest {
               .settings("cleanup.policy=compact")
               .causes(SplitObstacle.COMPACTION),
           row("a key index: lookups, tables, `ifKeyOffset`", REFUSES)
-              .settings("key.index.enable=true")
+              .settings("key.index.enable=true", "output.enable=true")
               .causes(SplitObstacle.KEY_INDEX),
           row("presence", REFUSES).settings("presence.enable=true").causes(SplitObstacle.PRESENCE),
           row("message ids with a window that you have set", REFUSES)

@@ -207,6 +207,7 @@ class OpenApiIT {
     useTransactions();
     useCluster();
     useLinks(sourceData);
+    useOutputs();
     call("alterTopic", "{'settings':{'erasure.enable':'true'}}", 200);
     call("describeErasure", "{'id':'" + call("erase", "{}", 200).get("id").asText() + "'}", 200);
     call("readRecords?isolation=uncommitted");
@@ -279,6 +280,13 @@ class OpenApiIT {
         "acknowledgeRecords",
         "redeliverDeadLetters",
         "purgeQueue");
+  }
+
+  private void useOutputs() throws Exception {
+    names.put("topic", "answers");
+    broker.post("/v1/topics/answers", "{\"settings\":{\"output.enable\":true}}");
+    call("openOutput", "writeOutput", "cancelOutput", "readOutput");
+    names.put("topic", "orders");
   }
 
   private void useTransactions() throws Exception {

@@ -16,6 +16,7 @@ import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.GroupImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.limit.StateMemory;
 import io.millrace.model.share.QueueHeaders;
 import io.millrace.model.share.ShareStateReply;
@@ -216,6 +217,14 @@ final class QueueCluster {
 
     Peers(QueueNode node) {
       this.node = node;
+    }
+
+    @Override
+    public void failOutputs(
+        List<TopicImage> topics,
+        Map<ByteBuffer, String> reasons,
+        Consumer<GroupError> whenAnswered) {
+      throw new AssertionError("no topic of this cluster has output.queue");
     }
 
     /** Answers with the first reply that arrives, or with the timeout. */

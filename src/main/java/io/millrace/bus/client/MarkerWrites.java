@@ -27,6 +27,8 @@ import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -50,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the event loop of its clients.
  */
 public final class MarkerWrites {
+  private static final int MAX_MARKERS_IN_FLIGHT = 256;
+
   private final NodeClients clients;
   private final TopicImage topic;
   private final TimeSource time;
@@ -91,20 +95,46 @@ public final class MarkerWrites {
 
   /** Erases a key from all partitions; a failure in one does not stop the others. */
   public Future<?> eraseKey(List<KeyForm> forms) {
+    return eraser().compose(erase -> inTurn(forms, erase));
+  }
+
+  /** Erases keys that are given as they are stored, several at a time. */
+  public Future<?> eraseKeys(Collection<ByteBuffer> keys) {
+    int lanes = Math.max(1, MAX_MARKERS_IN_FLIGHT / topic.partitions().size());
+    List<List<KeyForm>> shares = new ArrayList<>();
+    int count = 0;
+    for (ByteBuffer key : keys) {
+      if (count < lanes) {
+        shares.add(new ArrayList<>());
+      }
+      shares.get(count++ % lanes).add(KeyForm.exact(key));
+    }
+    return keys.isEmpty()
+        ? Future.succeededFuture()
+        : eraser()
+            .compose(
+                erase -> Future.join(shares.stream().map(share -> inTurn(share, erase)).toList()));
+  }
+
+  /** Erases a key that may never have been written, of which tables therefore need not hear. */
+  public Future<?> eraseWithoutTombstone(ByteBuffer key) {
+    return appendAll(inAllPartitions(marker(KeyForm.exact(key), false, List.of())));
+  }
+
+  /** The function that erases one form of a key. */
+  private Future<Function<KeyForm, Future<?>>> eraser() {
     boolean isIndexed = topic.settings().get(TopicSettings.KEY_INDEX_ENABLE);
     if (isIndexed && topic.splits().isEmpty()) {
-      return inTurn(forms, form -> eraseIndexed(form, hashed(form)));
+      return Future.succeededFuture(form -> eraseIndexed(form, hashed(form)));
     }
     return KeyPlacement.of(clients, topic, time)
-        .compose(
+        .map(
             placement ->
-                inTurn(
-                    forms,
-                    form ->
-                        isIndexed
-                            ? eraseIndexed(
-                                form, placement.partitionOf(form.bytes()).orElse(hashed(form)))
-                            : eraseHashed(form, placement)));
+                form ->
+                    isIndexed
+                        ? eraseIndexed(
+                            form, placement.partitionOf(form.bytes()).orElse(hashed(form)))
+                        : eraseHashed(form, placement));
   }
 
   private int hashed(KeyForm form) {

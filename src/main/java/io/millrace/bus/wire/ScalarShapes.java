@@ -39,6 +39,7 @@ final class ScalarShapes {
   private static final int NONE = -1;
   private static final int KEY_OFFSET = 0;
   private static final int END_OFFSET = 1;
+  private static final int URGENT_KEY_OFFSET = 2;
 
   private static final List<Scalar<?>> ALL =
       List.of(
@@ -194,7 +195,13 @@ final class ScalarShapes {
   private static void writeClientCondition(WireOutput out, Optional<ClientCondition> condition) {
     out.writeInt(
         condition
-            .map(each -> each instanceof ClientCondition.KeyOffset ? KEY_OFFSET : END_OFFSET)
+            .map(
+                each ->
+                    switch (each) {
+                      case ClientCondition.KeyOffset key ->
+                          key.isUrgent() ? URGENT_KEY_OFFSET : KEY_OFFSET;
+                      case ClientCondition.EndOffset _ -> END_OFFSET;
+                    })
             .orElse(NONE));
     out.writeLong(condition.map(ClientCondition::offset).orElse((long) NONE));
   }
@@ -205,6 +212,7 @@ final class ScalarShapes {
     return switch (kind) {
       case NONE -> Optional.empty();
       case KEY_OFFSET -> Optional.of(new ClientCondition.KeyOffset(offset));
+      case URGENT_KEY_OFFSET -> Optional.of(new ClientCondition.KeyOffset(offset, true));
       case END_OFFSET -> Optional.of(new ClientCondition.EndOffset(offset));
       default -> throw WireFormatError.of("unknown kind of condition %s".formatted(kind));
     };

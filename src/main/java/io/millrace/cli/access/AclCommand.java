@@ -88,7 +88,7 @@ public final class AclCommand extends CommandGroup {
   static final class OperationParser implements ITypeConverter<Operation> {
     @Override
     public Operation convert(String text) {
-      return Stream.of(Operation.values())
+      return Stream.of(Operation.ofAcls())
           .filter(
               each -> each.name().replace("_", "").equalsIgnoreCase(text.replaceAll("[-_]", "")))
           .findFirst()
@@ -96,7 +96,7 @@ public final class AclCommand extends CommandGroup {
               () ->
                   new TypeConversionException(
                       "expected one of %s but was '%s'"
-                          .formatted(List.of(Operation.values()), text)));
+                          .formatted(List.of(Operation.ofAcls()), text)));
     }
   }
 

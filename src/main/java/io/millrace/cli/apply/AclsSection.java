@@ -59,7 +59,7 @@ final class AclsSection implements Section {
         entry.find("permission").map(at -> at.oneOf(Permission.values())).orElse(Permission.ALLOW);
     for (YamlValue operation : entry.require("operations").oneOrMore()) {
       wanted.put(
-          new Acl(pattern(entry), principal, host, operation.oneOf(Operation.values()), permission),
+          new Acl(pattern(entry), principal, host, operation.oneOf(Operation.ofAcls()), permission),
           entry);
     }
   }

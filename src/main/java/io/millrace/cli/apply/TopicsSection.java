@@ -6,6 +6,7 @@ import io.millrace.model.ClusterOutline;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.AutomaticSettings;
+import io.millrace.model.config.OutputTopics;
 import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
@@ -50,7 +51,9 @@ final class TopicsSection implements Section {
         name,
         entry.find(PARTITIONS).map(YamlValue::count).orElse(NOT_GIVEN),
         entry.find(REPLICAS).map(YamlValue::count).orElse(NOT_GIVEN),
-        new TreeMap<>(entry.check(() -> PresenceTopics.completed(none, given))));
+        new TreeMap<>(
+            entry.check(
+                () -> OutputTopics.completed(none, PresenceTopics.completed(none, given)))));
   }
 
   static Map<String, Object> export(

@@ -10,6 +10,7 @@ import io.millrace.client.ErasuresAdmin;
 import io.millrace.model.ErasureReceipt;
 import io.millrace.model.ErasureStatus;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PrefixPreview;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -34,11 +35,12 @@ import picocli.CommandLine.Parameters;
 /** The {@code erase} command: erases a key or one record, and tells which copies remain. */
 @Command(
     name = "erase",
-    description = "Erase all records of a key, or one record, permanently.",
+    description = "Erase a key, all keys with a prefix, or one record, permanently.",
     sortOptions = false,
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace erase customers --key c-4711 --wait",
+      "  millrace erase answers --prefix ann/ --dry-run",
       "  millrace erase messages --partition 2 --offset 918",
       "",
       "The topic needs erasure.enable=true. With --status, the exit code is 5 while the erasure is"
@@ -60,7 +62,12 @@ public final class EraseCommand extends Subcommand implements Callable<Integer> 
   @Option(names = "--key", paramLabel = "KEY", description = "Erase all records of this key.")
   private @Nullable String key;
 
-  @Option(names = "--base64", description = "Decode KEY from Base64, and erase exactly that key.")
+  @Option(names = "--prefix", paramLabel = "TEXT", description = "Erase all keys that begin so.")
+  private @Nullable String prefix;
+
+  @Option(
+      names = "--base64",
+      description = "Decode the key or prefix from Base64, and use exactly those bytes.")
   private boolean isBase64;
 
   @Option(
@@ -97,7 +104,7 @@ public final class EraseCommand extends Subcommand implements Callable<Integer> 
 
   @Option(
       names = "--dry-run",
-      description = "Count the key's records, or check the offset, without erasing.")
+      description = "Count the records, or check the offset, without erasing.")
   private boolean dryRun;
 
   @Override
@@ -112,7 +119,7 @@ public final class EraseCommand extends Subcommand implements Callable<Integer> 
       }
       String id = earlierId;
       if (id == null) {
-        confirm();
+        confirm(erasures, name);
         ErasureReceipt receipt = AdminSession.await(erase(erasures, name));
         json.mergeIn(new JsonObject(receipt.toJson()));
         id = receipt.id();
@@ -133,16 +140,21 @@ public final class EraseCommand extends Subcommand implements Callable<Integer> 
 
   private void checkOptions() {
     boolean isOfRecord = partition != null || offset != null;
-    if (Stream.of(key != null, isOfRecord, earlierId != null).filter(is -> is).count() != 1) {
-      throw usageError("give either --key, or --partition and --offset, or --status");
+    if (Stream.of(key != null, prefix != null, isOfRecord, earlierId != null)
+            .filter(is -> is)
+            .count()
+        != 1) {
+      throw usageError("give either --key, or --prefix, or --partition and --offset, or --status");
     } else if (isOfRecord && (partition == null || offset == null || partition < 0 || offset < 0)) {
       throw usageError("one record needs both --partition and --offset, each 0 or more");
     } else if (key != null && key.isEmpty() && !isBase64) {
       throw usageError("--key is empty; to erase the empty key, add --base64");
-    } else if (isBase64 && key == null) {
-      throw usageError("--base64 needs --key");
+    } else if (prefix != null && prefix.isEmpty()) {
+      throw usageError("--prefix is empty; to erase every key, delete the topic");
+    } else if (isBase64 && key == null && prefix == null) {
+      throw usageError("--base64 needs --key or --prefix");
     } else if (dryRun && earlierId != null) {
-      throw usageError("--dry-run needs --key, or --partition and --offset");
+      throw usageError("--dry-run needs --key, --prefix, or --partition and --offset");
     } else if (seconds < 1) {
       throw usageError("--timeout is " + seconds + ", expected 1 or more");
     }
@@ -151,7 +163,11 @@ public final class EraseCommand extends Subcommand implements Callable<Integer> 
   private JsonObject preview(AdminSession session, TopicName name, JsonObject json)
       throws InterruptedException {
     json.put("dryRun", true);
-    if (key == null) {
+    if (prefix != null) {
+      PrefixPreview size = sizeOf(session.admin().erasures(), name, prefix);
+      tell("keys with this prefix: %s, with %s records".formatted(size.keys(), size.records()));
+      json.put("keys", size.keys()).put("records", size.records());
+    } else if (key == null) {
       boolean isInLog =
           ErasurePreview.isInLog(
               session.admin(),
@@ -169,20 +185,36 @@ public final class EraseCommand extends Subcommand implements Callable<Integer> 
     return json;
   }
 
-  private void confirm() {
+  private PrefixPreview sizeOf(ErasuresAdmin erasures, TopicName name, String given)
+      throws InterruptedException {
+    return AdminSession.await(erasures.previewPrefix(name, prefixBytes(given)));
+  }
+
+  private byte[] prefixBytes(String given) {
+    return LatestCommand.keyBytes(spec, UserText.decoded(given, "--prefix"), isBase64);
+  }
+
+  private void confirm(ErasuresAdmin erasures, TopicName name) throws InterruptedException {
+    if (yes || !Terminal.canAsk()) {
+      return;
+    }
     String what =
         key == null
             ? "offset %s of partition %s".formatted(offset, partition)
             : "all records of this key";
-    if (!yes
-        && Terminal.canAsk()
-        && Terminal.declines("Erase %s from %s? This cannot be undone.".formatted(what, topic))) {
+    if (prefix != null) {
+      PrefixPreview size = sizeOf(erasures, name, prefix);
+      what = "%s keys with %s records".formatted(size.keys(), size.records());
+    }
+    if (Terminal.declines("Erase %s from %s? This cannot be undone.".formatted(what, topic))) {
       throw new StreamException(ErrorCode.POLICY_VIOLATION, "not confirmed; nothing was erased");
     }
   }
 
   private Future<ErasureReceipt> erase(ErasuresAdmin erasures, TopicName name) {
-    if (key == null) {
+    if (prefix != null) {
+      return erasures.erasePrefix(name, prefixBytes(prefix));
+    } else if (key == null) {
       return erasures.eraseRecord(
           new TopicPartition(name, Objects.requireNonNull(partition)),
           Objects.requireNonNull(offset));

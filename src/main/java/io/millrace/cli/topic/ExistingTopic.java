@@ -42,6 +42,7 @@ final class ExistingTopic {
           TopicSettings.KEY_HISTORY_ENABLE,
           TopicSettings.ERASURE_ENABLE,
           TopicSettings.PRESENCE_ENABLE,
+          TopicSettings.OUTPUT_ENABLE,
           TopicSettings.REMOTE_STORAGE_ENABLE,
           TopicSettings.DEAD_LETTERS,
           TopicSettings.VALIDATE_RECORDS,

@@ -10,6 +10,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.access.Authorizer;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TicketProducerIds;
 import io.millrace.model.TopicId;
@@ -545,5 +546,10 @@ public final class ClientAccess {
     return (needs.include(IDEMPOTENT_WRITE, CLUSTER)
             && decide(IDEMPOTENT_WRITE, CLUSTER, ResourcePattern.CLUSTER_NAME, false))
         || (identity().mayDo(WRITE) && decisions().allowAny(WRITE, TOPIC));
+  }
+
+  /** As {@link ClusterImage#require}, for the present image. */
+  public void require(Feature feature, String action) {
+    control.image().require(feature, action);
   }
 }

@@ -12,6 +12,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.CommandClient;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.LossReport;
 import io.millrace.model.MovePlan;
 import io.millrace.model.NodeId;
@@ -23,6 +24,7 @@ import io.millrace.model.access.Identity;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.config.AutomaticIdWindow;
 import io.millrace.model.config.LiveSettings;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.PartitionResult;
@@ -199,6 +201,9 @@ public final class ControllerAccess implements CommandClient {
     if (command instanceof ControllerCommand.CreateTopic create) {
       if (!access.mayCreate(create.name().value())) {
         throw access.refusal(CREATE, TOPIC, create.name().value());
+      } else if (create.settings().containsKey(TopicSettings.OUTPUT_ENABLE.name())) {
+        // A controller of an older release would only call the setting unknown.
+        access.require(Feature.OUTPUTS, "create a topic for outputs");
       }
     } else if (command instanceof ControllerCommand.DeleteTopic delete) {
       access.require(DELETE, TOPIC, delete.name().value());

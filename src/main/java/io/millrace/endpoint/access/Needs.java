@@ -64,7 +64,7 @@ public final class Needs {
   private static long rights(Operation operation, ResourceType type) {
     return bit(operation, type)
         | switch (operation) {
-          case READ, WRITE, DELETE, ALTER -> bit(Operation.DESCRIBE, type);
+          case READ, WRITE, DELETE, ALTER, CANCEL -> bit(Operation.DESCRIBE, type);
           case ALTER_CONFIGS -> bit(Operation.DESCRIBE_CONFIGS, type);
           default -> 0;
         };

@@ -20,6 +20,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ResumeToken;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -63,6 +64,26 @@ public final class ErasureAdmin {
         forms.apply(topic).compose(writes::eraseKey).compose(done -> unlessSplit(topic)));
   }
 
+  /**
+   * Erases the keys with a prefix; completes when that is committed in all partitions. The last
+   * marker of each partition is for the prefix itself as a key. So there is an id even if no key is
+   * found, and its status covers all earlier markers, also those of a request that failed.
+   *
+   * @param eraseAll finds the keys, and erases them with these writes
+   */
+  public Future<ErasureReceipt> erasePrefix(
+      TopicImage topic, ByteBuffer prefix, Function<MarkerWrites, Future<?>> eraseAll) {
+    MarkerWrites writes = writesTo(topic);
+    return finish(
+        topic,
+        writes,
+        "a prefix",
+        eraseAll
+            .apply(writes)
+            .compose(_ -> writes.eraseWithoutTombstone(prefix))
+            .compose(_ -> unlessSplit(topic)));
+  }
+
   /** Fails if a split may have added partitions that have the key, and no marker. */
   private Future<Void> unlessSplit(TopicImage marked) {
     TopicImage now = access.topic(DELETE, marked.id());
@@ -94,7 +115,12 @@ public final class ErasureAdmin {
             work -> Objects.requireNonNull(Vertx.currentContext()).executeBlocking(work, false)));
   }
 
-  private TopicImage erasable(String name, boolean isOfWholeKey) {
+  /**
+   * The topic of this name, if the client may erase from it.
+   *
+   * @throws StreamException if not
+   */
+  public TopicImage erasable(String name, boolean isOfWholeKey) {
     TopicImage topic = access.requireTopic(DELETE, name);
     topic.requireUnprotected();
     ErasableTopics.obstacle(topic.name(), topic.settings(), isOfWholeKey)

@@ -4,6 +4,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
@@ -43,6 +44,7 @@ public final class TicketAdmin {
       Set.of(
           Operation.READ,
           Operation.WRITE,
+          Operation.CANCEL,
           Operation.DESCRIBE,
           Operation.DESCRIBE_CONFIGS,
           Operation.ALL);
@@ -65,6 +67,9 @@ public final class TicketAdmin {
           ErrorCode.INVALID_REQUEST,
           "expected 1 to %s seconds and a label of up to %s characters"
               .formatted(MAX_SECONDS, MAX_LABEL_LENGTH));
+    }
+    if (scope.namesCancel()) {
+      access.require(Feature.OUTPUTS, "issue a ticket that cancels outputs");
     }
     Identity issuer = access.identity();
     String ticket =

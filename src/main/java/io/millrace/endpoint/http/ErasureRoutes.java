@@ -5,6 +5,7 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.ErasureAdmin;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.handler.PrefixErasure;
 import io.millrace.endpoint.session.write.ErasedKeys;
 import io.millrace.model.ErasureReceipt;
 import io.millrace.model.ErrorCode;
@@ -38,7 +39,7 @@ final class ErasureRoutes implements HttpRoutes {
   public void mount(Resources resources) {
     resources
         .at("/v1/topics/:topic/erasures")
-        .on(HttpMethod.POST, ErasureAdmin.TO_ERASE, bodies.json(LIMIT), this::erase)
+        .on(HttpMethod.POST, PrefixErasure.NEEDS, bodies.json(LIMIT), this::erase)
         .end();
     resources
         .at("/v1/topics/:topic/erasures/status")
@@ -47,11 +48,38 @@ final class ErasureRoutes implements HttpRoutes {
   }
 
   private void erase(RoutingContext context, ClientAccess access) {
-    Future<ErasureReceipt> receipt =
-        erase(
-            new ErasureAdmin(loop.admin(), access),
-            context.pathParam("topic"),
-            JsonMembers.of(context));
+    JsonMembers body = JsonMembers.of(context);
+    String name = context.pathParam("topic");
+    String text = body.has("prefix") ? body.requiredText("prefix") : null;
+    String base64 = body.has("prefixBase64") ? body.requiredText("prefixBase64") : null;
+    boolean isDryRun = body.bool("dryRun", false);
+    String given = text == null ? base64 : text;
+    if (given == null && !isDryRun) {
+      answer(context, erase(new ErasureAdmin(loop.admin(), access), name, body));
+      return;
+    } else if (given == null || (text != null && base64 != null)) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "expected one of \"prefix\" and \"prefixBase64\", which \"dryRun\" needs");
+    }
+    body.refuseOthers();
+    PrefixErasure erasure = new PrefixErasure(loop, access, name, key(given, text == null));
+    if (isDryRun) {
+      JsonReply.answer(
+          context,
+          erasure
+              .preview()
+              .map(
+                  size ->
+                      JsonObject.of(
+                          "keys", JsonReply.number(size.keys()),
+                          "records", JsonReply.number(size.records()))));
+    } else {
+      answer(context, erasure.erase());
+    }
+  }
+
+  private static void answer(RoutingContext context, Future<ErasureReceipt> receipt) {
     JsonReply.answer(context, receipt.map(done -> new JsonObject(done.toJson())));
   }
 
@@ -80,7 +108,7 @@ final class ErasureRoutes implements HttpRoutes {
           isBase64 ? Base64.getDecoder().decode(text) : text.getBytes(StandardCharsets.UTF_8));
     } catch (IllegalArgumentException e) {
       throw new StreamException(
-          ErrorCode.INVALID_REQUEST, "\"keyBase64\" is not Base64: " + e.getMessage(), e);
+          ErrorCode.INVALID_REQUEST, "the key or prefix is not Base64: " + e.getMessage(), e);
     }
   }
 

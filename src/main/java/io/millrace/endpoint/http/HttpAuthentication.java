@@ -36,7 +36,8 @@ final class HttpAuthentication implements Handler<RoutingContext> {
       Pattern.compile(
           "/|/health/.*|/console/.*|/docs(/.*)?|/millrace\\.js|/openapi\\.yaml|/v1/stream");
 
-  private static final Pattern STREAM = Pattern.compile("/v1/stream|/v1/topics/[^/]+");
+  private static final Pattern STREAM =
+      Pattern.compile("/v1/stream|/v1/topics/[^/]+(/outputs/.*)?");
 
   private static final String NO_LOGIN =
       "authenticate with a user name and password (Authorization: Basic) or a token (Bearer)";

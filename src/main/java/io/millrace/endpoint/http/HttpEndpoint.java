@@ -247,6 +247,7 @@ public final class HttpEndpoint extends ListenerVerticle {
             BodyLimit.of(settings, ListenerSettings.SOCKET_REQUEST_MAX_BYTES)));
     routes.add(new EventRoutes(loop, bodies, listener.logins(), settings));
     routes.add(new KeyRoutes(loop, listener.memory().outgoing()));
+    routes.add(new OutputRoutes(loop, bodies));
     routes.add(new WorkerRoutes(loop, bodies, listener.memory().outgoing()));
     routes.add(new ConnectionRoutes(loop.admin(), listener.logins()));
     routes.add(new TicketRoutes(listener.logins(), bodies));

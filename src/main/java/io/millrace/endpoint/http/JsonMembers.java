@@ -199,4 +199,18 @@ final class JsonMembers {
   private static StreamException mistyped(String name, String expected) {
     return new StreamException(ErrorCode.INVALID_REQUEST, "\"" + name + "\" is not " + expected);
   }
+
+  /** The members of an object; null if it is absent. */
+  @Nullable JsonMembers object(String name) {
+    Object value = take(name);
+    if (value == null) {
+      return null;
+    } else if (!(value instanceof Map<?, ?> given)) {
+      throw mistyped(name, "an object");
+    } else {
+      Map<String, Object> members = new HashMap<>();
+      given.forEach((key, member) -> members.put(String.valueOf(key), member));
+      return new JsonMembers(members, Set.of());
+    }
+  }
 }

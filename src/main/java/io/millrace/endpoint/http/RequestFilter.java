@@ -30,7 +30,8 @@ final class RequestFilter implements Handler<RoutingContext> {
   private static final String METHODS = "GET, HEAD, POST, PUT, PATCH, DELETE";
   private static final String PREFLIGHT_AGE_SECONDS = "600";
 
-  private static final Pattern WEBSOCKET_PATH = Pattern.compile("/v1/(stream|topics/[^/]+)/?");
+  private static final Pattern WEBSOCKET_PATH =
+      Pattern.compile("/v1/(stream|topics/[^/]+(/outputs/.*)?)/?");
   private static final int UPGRADE_REQUIRED = 426;
 
   private final OriginPolicy policy;

@@ -23,7 +23,8 @@ public enum CloseCode {
   SUBSCRIPTION_ENDED(4012, "The topic that the URL names was deleted."),
   AUTHENTICATION_FAILED(
       4013, "Authentication is missing or has failed: do not retry with the same credentials."),
-  CREDENTIAL_EXPIRED(4014, "The client's token has expired: connect again with a new one.");
+  CREDENTIAL_EXPIRED(4014, "The client's token has expired: connect again with a new one."),
+  OUTPUT_ENDED(1000, "The output that the URL names has ended.");
 
   private final int code;
   private final String advice;
@@ -43,7 +44,7 @@ public enum CloseCode {
     };
   }
 
-  /** 4000 to 4099. */
+  /** 1000 for a normal closure, or 4000 to 4099. */
   public int code() {
     return code;
   }

@@ -367,6 +367,10 @@ public final class SessionStreams {
     return stream;
   }
 
+  boolean isOpen(int id, OpenStream stream) {
+    return stream.equals(open.get(id));
+  }
+
   /** The resume token of the only stream; null if there is none, or its start is unknown. */
   @Nullable String resumeToken() {
     return open.size() == 1 ? open.values().iterator().next().resumeToken() : null;

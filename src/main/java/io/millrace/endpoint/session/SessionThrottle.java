@@ -7,6 +7,8 @@ import static io.millrace.model.quota.QuotaKey.REQUEST_PERCENTAGE;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.quota.QuotaKey;
+import io.millrace.protocol.stream.message.CancelOutput;
+import io.millrace.protocol.stream.message.OpenOutput;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceBatches;
 import io.millrace.protocol.stream.message.ProduceIf;
@@ -18,6 +20,7 @@ import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
 import io.millrace.protocol.stream.message.SetPresence;
 import io.millrace.protocol.stream.message.Throttle;
+import io.millrace.protocol.stream.message.WriteOutput;
 import io.millrace.quota.ClientQuotas;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
@@ -97,7 +100,10 @@ public final class SessionThrottle {
         || message instanceof ProduceOnce
         || message instanceof ProduceBatches
         || message instanceof ProduceWithId
-        || message instanceof ProduceTransaction;
+        || message instanceof ProduceTransaction
+        || message instanceof OpenOutput
+        || message instanceof WriteOutput
+        || message instanceof CancelOutput;
   }
 
   /** See {@link ClientQuotas#hasLowWriteRate}. */

@@ -52,6 +52,9 @@ public interface SessionTransport {
     throw new IllegalStateException("stored batches were written to a transport for JSON");
   }
 
+  /** Notes that the session's resume token is now the one after the last message. */
+  default void endMessage() {}
+
   /**
    * Whether the socket keeps up: false while more than {@code connection.outstanding.bytes} wait to
    * be sent, including bytes of slices. When it becomes true the transport calls {@link

@@ -73,7 +73,7 @@ public final class StreamSession implements FrameHandler {
   private String clientId = "";
   private Isolation isolation = Isolation.COMMITTED;
   private boolean decodesSchemas;
-  private @Nullable UrlOptions urlOptions;
+  @Nullable UrlOptions urlOptions;
   private boolean takesLateWrites;
   private boolean wantsEmptyRecords;
   private boolean hasLeft;

@@ -8,6 +8,7 @@ import io.millrace.protocol.stream.message.ProduceOnce;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProduceWithId;
+import io.millrace.protocol.stream.message.WriteOutput;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class WrittenBytes {
   /** The lengths, attributes, timestamp and offset of a record, at their shortest. */
   private static final int RECORD_OVERHEAD_BYTES = 7;
+
+  /** The same with the headers of an output's record. */
+  private static final int OUTPUT_RECORD_BYTES = 70;
 
   private WrittenBytes() {}
 
@@ -34,6 +38,11 @@ final class WrittenBytes {
       case ProduceWithId write -> of(write.getRecords());
       case ProduceTransaction write ->
           write.getTopics().stream().mapToLong(topic -> of(topic.getRecords())).sum();
+      case WriteOutput write ->
+          write.getPieces().stream()
+              .mapToLong(
+                  piece -> OUTPUT_RECORD_BYTES + write.getKey().length() + size(piece.getValue()))
+              .sum();
       default -> 0;
     };
   }

@@ -102,6 +102,11 @@ final class SseTransport implements SessionTransport {
     scheduleFlush();
   }
 
+  @Override
+  public void endMessage() {
+    endEvent();
+  }
+
   private void endEvent() {
     ByteBuf ended = event;
     if (ended == null) {

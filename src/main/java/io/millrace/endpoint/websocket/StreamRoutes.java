@@ -20,6 +20,9 @@ import io.millrace.endpoint.UnreadRequests;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.OutputSubscription;
+import io.millrace.endpoint.session.OutputText;
+import io.millrace.endpoint.session.OutputUrl;
 import io.millrace.endpoint.session.ReaderVersions;
 import io.millrace.endpoint.session.ReceiveActivity;
 import io.millrace.endpoint.session.SessionLoop;
@@ -39,6 +42,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SubscribeOutput;
 import io.millrace.protocol.stream.message.UseSchemaVersion;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
@@ -69,7 +73,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code /v1/stream} by WebSocket: a whole session;
  *   <li>{@code /v1/topics/{topic}?from=...} by WebSocket: one subscription, with credit of its own;
- *   <li>the same with {@code Accept: text/event-stream}: as server-sent events.
+ *   <li>the same with {@code Accept: text/event-stream}: as server-sent events;
+ *   <li>{@code /v1/topics/{topic}/outputs/{key}}: one output, by WebSocket or else as events.
  * </ul>
  *
  * <p>Threading: its event loop.
@@ -81,6 +86,7 @@ public final class StreamRoutes implements HttpRoutes {
   private static final String EXTENSIONS_HEADER = "Sec-WebSocket-Extensions";
 
   private static final int UPGRADE_REQUIRED = 426;
+  private static final int NO_CONTENT = 204;
   private static final Set<String> STARTS_AT_END = Set.of("latest", "last");
 
   /** The heap of a request's state in the router, which an event stream keeps. */
@@ -141,6 +147,10 @@ public final class StreamRoutes implements HttpRoutes {
         .at("/v1/topics/:topic")
         .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::onTopic)
         .checkingItself(StreamUrl.PARAMETERS);
+    resources
+        .at(OutputUrl.ROUTE)
+        .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::onOutput)
+        .checkingItself(OutputUrl.PARAMETERS);
   }
 
   private void onStream(RoutingContext context, ClientAccess access) {
@@ -193,11 +203,48 @@ public final class StreamRoutes implements HttpRoutes {
       context.next();
       return;
     }
+    openByUrl(context, access, () -> subscribeByUrl(context, access, socket));
+  }
+
+  private void onOutput(RoutingContext context, ClientAccess access) {
+    HttpServerRequest request = context.request();
+    if (request.method().equals(HttpMethod.HEAD)) {
+      context.next();
+    } else if (OutputText.END_ID.equals(request.getHeader("Last-Event-ID"))) {
+      // Only this status keeps an EventSource from reconnecting, without an error in the console.
+      context
+          .response()
+          .setStatusCode(NO_CONTENT)
+          .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
+          .end();
+    } else {
+      openByUrl(context, access, () -> followByUrl(context, access));
+    }
+  }
+
+  private void followByUrl(RoutingContext context, ClientAccess access) {
+    SubscribeOutput asked =
+        OutputUrl.subscription(
+            context.request(), context.pathParam("topic"), context.queryParams());
+    var _ = OutputSubscription.check(asked, access);
+    if (!wantsWebSocket(context.request())) {
+      OutputSubscription.openByUrl(sendEvents(context, access), asked);
+    } else if (format(context.request()) == WireFormat.JSON) {
+      upgrade(
+          context, access, (session, transport) -> OutputSubscription.openByUrl(session, asked));
+    } else {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, "the URL of an output sends only JSON");
+    }
+  }
+
+  /** Opens a URL's stream, or tells the client why not in a way that it can see. */
+  private void openByUrl(RoutingContext context, ClientAccess access, Runnable open) {
+    boolean socket = wantsWebSocket(context.request());
     if ((socket && refuseLogin(context, access)) || refuseAsFull(context, access)) {
       return;
     }
     try {
-      subscribeByUrl(context, access, socket);
+      open.run();
     } catch (StreamException refusal) {
       if (!socket) {
         throw refusal;

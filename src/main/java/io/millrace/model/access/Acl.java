@@ -46,6 +46,10 @@ public record Acl(
    * @throws StreamException INVALID_REQUEST if the host is empty or the names are too long
    */
   public Acl {
+    if (operation == Operation.CANCEL) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "only tickets have the operation CANCEL; an ACL needs WRITE");
+    }
     if (host.isEmpty()) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "the host is empty; '*' stands for all addresses");

@@ -136,6 +136,12 @@ public record Scope(
     return text.isEmpty() ? 0 : TEXT_BYTES + (long) charBytes * text.length();
   }
 
+  /** Whether it names the operation CANCEL, which nodes below metadata version 16 cannot read. */
+  public boolean namesCancel() {
+    return operations.contains(Operation.CANCEL)
+        || permissions.values().stream().anyMatch(Scope::namesCancel);
+  }
+
   /** True if nodes below metadata version 9 would not understand it, or refuse its size. */
   public boolean needsPersonalTickets() {
     return !permissions.isEmpty()
@@ -186,6 +192,7 @@ public record Scope(
   boolean includes(Operation operation) {
     return operations.contains(operation)
         || operations.contains(Operation.ALL)
+        || (operation == Operation.CANCEL && operations.contains(Operation.WRITE))
         || (operation == Operation.DESCRIBE && !operations.isEmpty())
         || permissions.values().stream().anyMatch(each -> each.includes(operation));
   }

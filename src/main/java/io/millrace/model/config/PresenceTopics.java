@@ -40,17 +40,26 @@ public final class PresenceTopics {
    */
   public static Map<String, String> completed(SettingValues now, Map<String, String> requested) {
     SettingValues next = now.with(now.effective(requested));
-    if (!next.get(TopicSettings.PRESENCE_ENABLE)) {
-      return requested;
-    }
+    return next.get(TopicSettings.PRESENCE_ENABLE)
+        ? withPresets(TopicSettings.PRESENCE_ENABLE, REQUIRED, PRESET, next, requested)
+        : requested;
+  }
+
+  /** The requested changes, with the values that a kind of topic needs or has unless given. */
+  static Map<String, String> withPresets(
+      Setting<Boolean> kind,
+      Map<String, String> required,
+      Map<String, String> preset,
+      SettingValues next,
+      Map<String, String> requested) {
     Map<String, String> all = new LinkedHashMap<>(requested);
-    PRESET.forEach((name, value) -> all.put(name, next.given().getOrDefault(name, value)));
-    REQUIRED.forEach(
+    preset.forEach((name, value) -> all.put(name, next.given().getOrDefault(name, value)));
+    required.forEach(
         (name, value) -> {
           if (!next.given().getOrDefault(name, value).equals(value)) {
             throw new StreamException(
                 ErrorCode.INVALID_CONFIG,
-                "a topic with presence.enable needs %s=%s".formatted(name, value));
+                "a topic with %s needs %s=%s".formatted(kind.name(), name, value));
           }
           all.put(name, value);
         });

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * The settings of a topic, under Kafka's names and with Kafka's defaults. All but {@link
- * #PRESENCE_ENABLE} can be changed while the topic is in use.
+ * #PRESENCE_ENABLE} and {@link #OUTPUT_ENABLE} can be changed while the topic is in use.
  */
 public final class TopicSettings {
   /** The value of a local limit that stands for the limit of retention. */
@@ -282,6 +282,22 @@ public final class TopicSettings {
           .doc(
               "Whether the topic is a table of who is online, whose rows end with their"
                   + " connections. It can only be set when the topic is created.");
+  public static final Setting<Boolean> OUTPUT_ENABLE =
+      Setting.bool("output.enable", false)
+          .in(RECORDS)
+          .since(Feature.OUTPUTS)
+          .notInKafka()
+          .withoutBrokerDefault()
+          .doc(
+              "Whether each key is an output, with one writer at a time and an end. It can only be"
+                  + " set when the topic is created.");
+  public static final Setting<String> OUTPUT_QUEUE =
+      Setting.text("output.queue", "")
+          .in(RECORDS)
+          .since(Feature.OUTPUTS)
+          .notInKafka()
+          .withoutBrokerDefault()
+          .doc("Queue whose dead letters end the outputs of their keys as failed; empty for none.");
   public static final Setting<String> TICKET_SUBJECT_HEADER =
       Setting.text("ticket.subject.header", "")
           .in(RECORDS)

@@ -35,7 +35,8 @@ public enum SplitObstacle {
       return Optional.of(MIRROR);
     } else if (values.get(TopicSettings.PRESENCE_ENABLE)) {
       return Optional.of(PRESENCE);
-    } else if (values.get(TopicSettings.KEY_INDEX_ENABLE)) {
+    } else if (values.get(TopicSettings.KEY_INDEX_ENABLE)
+        || values.get(TopicSettings.OUTPUT_ENABLE)) {
       return Optional.of(KEY_INDEX);
     } else if (isCompacted(values)) {
       return Optional.of(COMPACTION);

@@ -144,6 +144,12 @@ public final class Features {
   /** The server knows erase and describeErasure. */
   public static final String ERASURE = "erasure";
 
+  /** The server knows the messages about outputs. */
+  public static final String OUTPUTS = "outputs";
+
+  /** The server knows erasePrefix. */
+  public static final String PREFIX_ERASURE = "prefixErasure";
+
   /** The server knows setPresence. */
   public static final String PRESENCE = "presence";
 

@@ -18,6 +18,7 @@ import io.millrace.protocol.stream.message.BackupDescribed;
 import io.millrace.protocol.stream.message.BackupRequested;
 import io.millrace.protocol.stream.message.BatchesProduced;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
+import io.millrace.protocol.stream.message.CancelOutput;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.ChangeAcls;
 import io.millrace.protocol.stream.message.ChangeConfirmed;
@@ -71,6 +72,7 @@ import io.millrace.protocol.stream.message.DescribeTraffic;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.Erase;
+import io.millrace.protocol.stream.message.ErasePrefix;
 import io.millrace.protocol.stream.message.Erased;
 import io.millrace.protocol.stream.message.ErasureDescribed;
 import io.millrace.protocol.stream.message.ExplainAccess;
@@ -132,7 +134,10 @@ import io.millrace.protocol.stream.message.OffsetsDeleted;
 import io.millrace.protocol.stream.message.OffsetsFetched;
 import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.OffsetsReset;
+import io.millrace.protocol.stream.message.OpenOutput;
 import io.millrace.protocol.stream.message.OutlineDescribed;
+import io.millrace.protocol.stream.message.OutputEvents;
+import io.millrace.protocol.stream.message.OutputWritten;
 import io.millrace.protocol.stream.message.PartitionAncestors;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
@@ -143,6 +148,7 @@ import io.millrace.protocol.stream.message.PlanMoves;
 import io.millrace.protocol.stream.message.PlanTraffic;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
+import io.millrace.protocol.stream.message.PrefixPreviewed;
 import io.millrace.protocol.stream.message.PresenceLost;
 import io.millrace.protocol.stream.message.PresenceSet;
 import io.millrace.protocol.stream.message.PreviewChange;
@@ -208,6 +214,7 @@ import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
+import io.millrace.protocol.stream.message.SubscribeOutput;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.Subscribed;
@@ -226,6 +233,7 @@ import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.UseSchemaVersion;
 import io.millrace.protocol.stream.message.Welcome;
+import io.millrace.protocol.stream.message.WriteOutput;
 import java.lang.reflect.Constructor;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -421,6 +429,14 @@ public enum MessageType {
   LIST_TRASH(ListTrash.class, 0x3c3ffb9d572b0145L),
   PURGE_TRASH(PurgeTrash.class, 0xca2f6b703a8c9dedL),
   TRASH_LISTED(TrashListed.class, 0x46451391b3a23210L),
+  OPEN_OUTPUT(OpenOutput.class, 0x5aa7fa0510c74c40L),
+  WRITE_OUTPUT(WriteOutput.class, 0x1d86e95c09ce37fbL),
+  CANCEL_OUTPUT(CancelOutput.class, 0xe5d0b756451c5abfL),
+  OUTPUT_WRITTEN(OutputWritten.class, 0xc28ee222eb45e214L),
+  SUBSCRIBE_OUTPUT(SubscribeOutput.class, 0x4670b606831471fdL),
+  OUTPUT_EVENTS(OutputEvents.class, 0xb29d993a2c5c3918L),
+  ERASE_PREFIX(ErasePrefix.class, 0xdb27da7281d1a948L),
+  PREFIX_PREVIEWED(PrefixPreviewed.class, 0x3fd55e7c6e8b794aL),
   ERASE(Erase.class, 0x7aa383651a9af477L),
   ERASED(Erased.class, 0xc55078c1e8c10cc2L),
   DESCRIBE_ERASURE(DescribeErasure.class, 0x7e9b996534540e74L),

@@ -29,6 +29,8 @@ import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.NewOffset;
 import io.millrace.protocol.stream.message.NewStart;
 import io.millrace.protocol.stream.message.NodeDescription;
+import io.millrace.protocol.stream.message.OutputJob;
+import io.millrace.protocol.stream.message.OutputPiece;
 import io.millrace.protocol.stream.message.PartitionDescription;
 import io.millrace.protocol.stream.message.PartitionLoss;
 import io.millrace.protocol.stream.message.PlainHeader;
@@ -106,6 +108,8 @@ final class NestedRecords {
               HistoryGap::new,
               HistoryRecord::new,
               TableRow::new,
+              OutputJob::new,
+              OutputPiece::new,
               PlainHeader::new,
               PlainRecord::new,
               Position::new,

@@ -1,6 +1,7 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.bus.client.NodeClients;
+import io.millrace.bus.client.OutputWrite;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.model.AppendOrigin;
@@ -18,13 +19,20 @@ import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;
+import io.millrace.record.OutputChange;
 import io.millrace.share.SharePeers;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -138,6 +146,32 @@ final class BusSharePeers implements SharePeers {
         },
         BatchResult::failed,
         whenAnswered);
+  }
+
+  @Override
+  public void failOutputs(
+      List<TopicImage> topics, Map<ByteBuffer, String> reasons, Consumer<GroupError> whenAnswered) {
+    call(
+        clients -> {
+          List<Future<?>> writes = new ArrayList<>();
+          for (TopicImage topic : topics) {
+            reasons.forEach((key, reason) -> writes.add(failOutput(clients, topic, key, reason)));
+          }
+          return Future.join(writes).map(GroupError.NONE);
+        },
+        GroupError::new,
+        whenAnswered);
+  }
+
+  private Future<?> failOutput(
+      NodeClients clients, TopicImage topic, ByteBuffer key, String reason) {
+    return new OutputWrite(
+            clients,
+            environment.time(),
+            Objects.requireNonNull(Vertx.currentContext()).owner()::timer,
+            new OutputWrite.Target(topic, key, Integer.MAX_VALUE, deadlineNanos()),
+            new OutputChange.Abandon(StandardCharsets.UTF_8.encode(reason)))
+        .run(null);
   }
 
   @Override

@@ -15,7 +15,9 @@ final class CloseCodeTest {
   @Test
   void shouldStayWithinTheRangeOfThisProtocolAndDiffer() {
     // then
-    assertThat(Arrays.stream(CloseCode.values()).map(CloseCode::code))
+    assertThat(CloseCode.OUTPUT_ENDED.code()).as("WebSocket's normal closure").isEqualTo(1_000);
+    assertThat(Arrays.stream(CloseCode.values()).filter(each -> each != CloseCode.OUTPUT_ENDED))
+        .map(CloseCode::code)
         .allMatch(code -> code >= 4_000 && code <= 4_099)
         .doesNotHaveDuplicates();
   }

@@ -18,7 +18,7 @@ final class TopicSettingsPageTest {
       """
       # Topic configuration
 
-      This page lists every topic setting. All but `presence.enable` can change while the topic is in use:
+      This page lists every topic setting. All but `presence.enable` and `output.enable` can change while the topic is in use:
 
       ```sh
       millrace topic alter orders --config retention.ms=30d

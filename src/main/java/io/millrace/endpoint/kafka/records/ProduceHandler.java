@@ -267,6 +267,9 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     if (topic.settings().get(TopicSettings.PRESENCE_ENABLE)) {
       return Errors.TOPIC_AUTHORIZATION_FAILED;
     }
+    if (topic.settings().get(TopicSettings.OUTPUT_ENABLE)) {
+      return Errors.INVALID_RECORD;
+    }
     if (call.access().identity().scope() != null
         && !call.access()
             .maySendBatch(

@@ -18,6 +18,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
+import io.millrace.model.config.OutputTopics;
 import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -129,6 +130,7 @@ final class BatchRound implements PartitionClient.Results {
     if (lastTopic == null || !lastTopic.name().value().equals(name)) {
       TopicImage topic = access.requireTopic(Operation.WRITE, name);
       PresenceTopics.refuseProducer(topic.name(), topic.settings());
+      OutputTopics.refuseProducer(topic.name(), topic.settings());
       lastTopic = topic;
     }
     return lastTopic;

@@ -48,6 +48,8 @@ final class ConnectionHandlers {
           Features.TRASH,
           Features.ERASURE,
           Features.PRESENCE,
+          Features.OUTPUTS,
+          Features.PREFIX_ERASURE,
           Features.QUEUE_ADMIN,
           Features.DEAD_LETTERS,
           Features.LOST_STREAMS,

@@ -12,11 +12,13 @@ import io.millrace.model.StreamException;
 import io.millrace.model.collection.Buffers;
 import io.millrace.protocol.stream.message.DescribeErasure;
 import io.millrace.protocol.stream.message.Erase;
+import io.millrace.protocol.stream.message.ErasePrefix;
 import io.millrace.protocol.stream.message.Erased;
 import io.millrace.protocol.stream.message.ErasureCopy;
 import io.millrace.protocol.stream.message.ErasureDescribed;
 import io.millrace.protocol.stream.message.ErasureObstacle;
 import io.millrace.protocol.stream.message.MarkerPlace;
+import io.millrace.protocol.stream.message.PrefixPreviewed;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +32,25 @@ final class ErasureHandlers {
         message.getKey() == null ? null : ByteBuffer.wrap(Buffers.toArray(message.getKey()));
     return new Call<>(
         () -> erase(loop, message, key, new ErasureAdmin(loop.admin(), access)),
-        receipt ->
-            new Erased(
-                message.getRequestId(),
-                receipt.id(),
-                receipt.markers().stream()
-                    .map(marker -> new MarkerPlace(marker.partition(), marker.offset()))
-                    .toList()));
+        receipt -> reply(message.getRequestId(), receipt));
+  }
+
+  private static Erased reply(long requestId, ErasureReceipt receipt) {
+    return new Erased(
+        requestId,
+        receipt.id(),
+        receipt.markers().stream()
+            .map(marker -> new MarkerPlace(marker.partition(), marker.offset()))
+            .toList());
+  }
+
+  static Call<?> erasePrefix(SessionLoop loop, ErasePrefix message, ClientAccess access) {
+    PrefixErasure erasure =
+        new PrefixErasure(loop, access, message.getTopic(), message.getPrefix());
+    long id = message.getRequestId();
+    return message.getDryRun()
+        ? new Call<>(erasure::preview, size -> new PrefixPreviewed(id, size.keys(), size.records()))
+        : new Call<>(erasure::erase, receipt -> reply(id, receipt));
   }
 
   private static Future<ErasureReceipt> erase(

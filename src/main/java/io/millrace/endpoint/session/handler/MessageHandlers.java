@@ -29,6 +29,7 @@ import io.millrace.endpoint.admin.QueueAdmin;
 import io.millrace.endpoint.admin.SplitAdmin;
 import io.millrace.endpoint.admin.TrashAdmin;
 import io.millrace.endpoint.session.MessageDispatcher;
+import io.millrace.endpoint.session.OutputSubscription;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.group.MemberClaims;
@@ -36,10 +37,12 @@ import io.millrace.endpoint.session.presence.LoopPresence;
 import io.millrace.endpoint.session.read.SharedReads;
 import io.millrace.endpoint.session.write.EndpointProducers;
 import io.millrace.endpoint.session.write.MessageIdWrites;
+import io.millrace.endpoint.session.write.OutputWrites;
 import io.millrace.endpoint.session.write.TicketWrites;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.protocol.stream.MessageType;
 import io.millrace.protocol.stream.message.AcceptLoss;
@@ -50,6 +53,7 @@ import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterSettings;
 import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.Authenticate;
+import io.millrace.protocol.stream.message.CancelOutput;
 import io.millrace.protocol.stream.message.ChangeAcls;
 import io.millrace.protocol.stream.message.ChangeQuotas;
 import io.millrace.protocol.stream.message.CheckNodeStop;
@@ -94,6 +98,7 @@ import io.millrace.protocol.stream.message.DescribeTraffic;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.Erase;
+import io.millrace.protocol.stream.message.ErasePrefix;
 import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.ForcePartitions;
@@ -119,6 +124,7 @@ import io.millrace.protocol.stream.message.ListRows;
 import io.millrace.protocol.stream.message.ListTrash;
 import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.NodesReached;
+import io.millrace.protocol.stream.message.OpenOutput;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
@@ -160,11 +166,13 @@ import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
+import io.millrace.protocol.stream.message.SubscribeOutput;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.SubscribeWorker;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.UseSchemaVersion;
+import io.millrace.protocol.stream.message.WriteOutput;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.Map;
@@ -297,6 +305,8 @@ public final class MessageHandlers implements MessageDispatcher {
   }
 
   private void addKeys() {
+    addOutputs();
+    add(ErasePrefix.class, PrefixErasure.NEEDS, ErasureHandlers::erasePrefix);
     add(GetLatest.class, Needs.to(READ, TOPIC), KeyHandlers::getLatest);
     add(GetHistory.class, Needs.to(READ, TOPIC), KeyHandlers::getHistory);
     add(GetHistoryBetween.class, Needs.to(READ, TOPIC), KeyHandlers::getHistoryBetween);
@@ -328,6 +338,17 @@ public final class MessageHandlers implements MessageDispatcher {
         ProduceWithId.class,
         Needs.to(WRITE, TOPIC).and(READ, TOPIC),
         new MessageIdWrites(producers)::produce);
+  }
+
+  private void addOutputs() {
+    OutputWrites outputs = new OutputWrites(producers);
+    add(OpenOutput.class, OutputWrites.TO_OPEN, outputs::open);
+    add(WriteOutput.class, Needs.to(WRITE, TOPIC), outputs::write);
+    add(CancelOutput.class, Needs.to(Operation.CANCEL, TOPIC), outputs::cancel);
+    add(
+        SubscribeOutput.class,
+        Needs.to(READ, TOPIC),
+        (session, message, frame, access) -> OutputSubscription.open(session, message, access));
   }
 
   private void addSchemas() {

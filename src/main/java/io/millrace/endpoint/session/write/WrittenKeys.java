@@ -5,6 +5,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Scope;
+import io.millrace.model.config.OutputTopics;
 import io.millrace.model.config.PresenceTopics;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlainRecord;
@@ -34,6 +35,7 @@ public final class WrittenKeys {
     TopicImage topic =
         (ticket == null ? access : access.filteringKeys()).requireTopic(Operation.WRITE, name);
     PresenceTopics.refuseProducer(topic.name(), topic.settings());
+    OutputTopics.refuseProducer(topic.name(), topic.settings());
     if (ticket == null) {
       return topic;
     }
