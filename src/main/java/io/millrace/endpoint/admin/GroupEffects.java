@@ -228,7 +228,8 @@ final class GroupEffects {
   }
 
   private Optional<PartitionId> idOf(TopicPartition name) {
-    return services.image().topic(name.topic()).map(topic -> topic.partitionId(name.partition()));
+    return Optional.ofNullable(access.topic(Operation.DESCRIBE, name.topic().value()))
+        .map(topic -> topic.partitionId(name.partition()));
   }
 
   private Future<Map<TopicPartition, OffsetResult>> logs(Map<TopicPartition, PartitionId> ids) {
