@@ -1,5 +1,5 @@
 // The frame: sections, keys, finding things, the log-in, and the state of the connection.
-import {html, render, useEffect, useRef, useState, useAnswer, useSubmit, Dialog, Failed, Text, groupAddress, say, sayFailed, topicAddress} from './ui.js';
+import {html, render, useEffect, useRef, useState, useAnswer, useSubmit, Dialog, Failed, Text, groupAddress, guardDoubleClicks, hasDraft, mayDiscard, say, sayFailed, topicAddress} from './ui.js';
 import {useCluster, useProblems, useTopics} from './answers.js';
 import {isLoggedIn, later, logIn, logOut} from './api.js';
 import {applyTheme, clock, duration, plural, setView, view} from './format.js';
@@ -7,6 +7,8 @@ import {applyTheme, clock, duration, plural, setView, view} from './format.js';
 const SECTIONS = [['overview', 'Overview', '#/'], ['topics', 'Topics', '#/topics'], ['groups', 'Groups', '#/groups'], ['nodes', 'Nodes', '#/nodes'], ['why', 'Why', '#/why']];
 /** Those that a cluster has if it names the feature: the last entry, or else the first. */
 const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['links', 'Links', '#/links'], ['connections', 'Connections', '#/connections', 'users'], ['users', 'Users', '#/users'], ['quotas', 'Quotas', '#/quotas', 'users'], ['config', 'Settings', '#/config']];
+/** The sections for which the permission to see the cluster's settings is enough. */
+const OF_SETTINGS = ['quotas', 'config'];
 /** The manual's section for each of the console's. */
 const MANUAL = new Map([
   ['overview', 'docs/operate/console.html'],
@@ -182,17 +184,18 @@ function settleFocus(from) {
 }
 
 /**
- * The name of the user; empty for an anonymous one. Asking finds the end of a session, and another user behind a sign-on proxy.
- * @returns {string}
+ * The log-in, with a name that is empty for an anonymous user. Asking finds the end of a session, and another user behind a sign-on proxy.
+ * @returns {{name: string, mayDescribeSettings?: boolean}}
  */
 function useUser() {
-  const name = useAnswer('v1/whoami', SESSION_MS).answer?.user.replace(/^User:(ANONYMOUS$)?/, '') ?? '';
+  const login = useAnswer('v1/whoami', SESSION_MS).answer;
+  const name = login?.user.replace(/^User:(ANONYMOUS$)?/, '') ?? '';
   const last = useRef(name);
   useEffect(() => {
     if (last.current && last.current !== name) window.dispatchEvent(new Event('session-ended'));
     last.current = name;
   }, [name]);
-  return name;
+  return {...login, name};
 }
 
 const pageOf = (at) => at.parts.slice(0, 2).join('/');
@@ -206,11 +209,15 @@ function App() {
   const cluster = useCluster(60000);
   const reach = useReach();
   const prefix = useRef(0);
-  const user = useUser();
+  const {name: user, mayDescribeSettings} = useUser();
 
   useEffect(() => {
     let page = pageOf(place());
     const moved = (event) => {
+      if (!mayDiscard()) {
+        history.pushState(null, '', event.oldURL);
+        return;
+      }
       const now = place();
       const isSame = pageOf(now) === page;
       page = pageOf(now);
@@ -236,9 +243,9 @@ function App() {
 
   const section = at.parts[0] || 'overview';
   const name = cluster.answer?.name;
-  const sections = SECTIONS.concat(FEATURES.filter(([id, , , feature = id]) => cluster.answer?.features?.includes(feature)));
+  const sections = SECTIONS.concat(FEATURES.filter(([id, , , feature = id]) => cluster.answer?.features?.includes(feature) || (mayDescribeSettings && OF_SETTINGS.includes(id))));
   const links = (some) => some.map(([id, label, href]) => html`<a key=${id} href=${href} aria-current=${id === section ? 'page' : undefined}>${label}</a>`);
-  useEffect(() => { document.title = `${at.parts[1] || sections.find(([s]) => s === section)?.[1] || 'Not found'} · ${name || 'Millrace'}`; });
+  useEffect(() => { document.title = `${at.parts[1] || SECTIONS.concat(FEATURES).find(([s]) => s === section)?.[1] || 'Not found'} · ${name || 'Millrace'}`; });
   if (!cluster.answer && !cluster.error) return null;
   const close = () => setOpen(null);
   return html`
@@ -267,6 +274,8 @@ function App() {
 const begin = () => render(html`<${App} key=${++sessions} />`, document.getElementById('app'));
 
 applyTheme();
+guardDoubleClicks();
+window.addEventListener('beforeunload', (e) => hasDraft() && e.preventDefault());
 window.addEventListener('session-ended', () => {
   say('');
   sayFailed(null);

@@ -1,7 +1,7 @@
 // The settings of the brokers: each value with its source, changed for the cluster or for one node.
 import {html, useState, useAnswer, useSubmit, Awaited, Dialog, FOLLOW_MS, Failed, Missing, Table, Text, say} from './ui.js';
 import {request} from './api.js';
-import {bytes, duration, milliseconds} from './format.js';
+import {bytes, duration, inherited, milliseconds} from './format.js';
 import {Deletes, ResetDeletes, usePreview} from './preview.js';
 
 /**
@@ -29,6 +29,8 @@ const pathOf = (node) => node === '' ? 'v1/cluster/settings' : `v1/cluster/broke
 function inWords(name, value) {
   if (!/^-?\d+$/.test(value)) return value || 'empty';
   if (value === MOST) return 'no limit';
+  const meaning = inherited(name, value);
+  if (meaning) return meaning;
   if (name.endsWith('.ms')) return duration(value);
   if (Number(value) < 0) return value;
   return name.endsWith('bytes') ? bytes(value) : name.includes('.bytes.per.sec') ? `${bytes(value)}/s` : value;
@@ -58,13 +60,13 @@ function Change({setting, nodes, close}) {
   const own = setting.values.filter((each) => each.source === 'node').flatMap((each) => each.nodes);
   const deletes = DELETING.test(name);
   const preview = usePreview(deletes ? pathOf(node) : null, {[name]: value});
-  /** @param {string | null} next null removes the value */
-  const save = async (next) => {
+  const unset = usePreview(deletes && stored ? pathOf(node) : null, {[name]: null});
+  const {submit, error} = useSubmit(async (/** @type {{submitter?: HTMLButtonElement}} */ {submitter}) => {
+    const next = submitter?.name === 'unset' ? null : value;
     await request('PATCH', pathOf(node), {settings: {[name]: next}});
     say(`${name} is ${next === null ? 'unset' : 'set'} for ${whom}.`);
     close();
-  };
-  const {submit, error, setError} = useSubmit(() => save(value));
+  });
   const said = name.startsWith('topic.defaults.') ? 'Applies to all topics that do not override it.'
     : node === '' && own.length > 0 ? `The value that is set for node ${own.join(', ')} still overrides it there.` : ' ';
   return html`<${Dialog} title=${setting.name || 'Set a log level'} close=${close}><form class="stack" onSubmit=${submit}>
@@ -75,9 +77,9 @@ function Change({setting, nodes, close}) {
     <label><span>Value: ${setting.accepts}${name.endsWith('.ms') && ', in milliseconds or like 6 h'}</span>
       <input required name="value" value=${text} onInput=${(/** @type {Input} */ e) => setTyped(e.target.value)} autofocus spellcheck="false" /><small>${inWords(name, value) === value ? ' ' : inWords(name, value)}</small></label>
     <p class="effect" role="status">${said}</p>
-    ${deletes && html`<${Deletes} of=${preview} />${stored && html`<${ResetDeletes} path=${pathOf(node)} name=${name} />`}`}
+    ${deletes && html`<${Deletes} of=${preview} /><${ResetDeletes} of=${unset} />`}
     <${Failed} error=${error} />
-    <p class="actions"><button class="main ${preview.deletes?.length ? 'danger' : ''}" disabled=${value === stored || (deletes && !preview.deletes)}>Set for ${whom}</button>${stored && html`<button type="button" onClick=${() => save(null).catch(setError)}>Unset</button>`}</p></form><//>`;
+    <p class="actions"><button class="main ${preview.deletes?.length ? 'danger' : ''}" disabled=${value === stored || (deletes && !preview.deletes)}>Set for ${whom}</button>${stored && html`<button name="unset" formnovalidate disabled=${deletes && !unset.deletes}>Unset</button>`}</p></form><//>`;
 }
 
 export default function Config() {

@@ -19,7 +19,7 @@ export function CreateTopic({close}) {
   });
   return html`<${Dialog} title="Create a topic" close=${close}><form class="stack" onSubmit=${submit}>
     <label><span>Name</span><input value=${name} onInput=${(e) => setName(e.target.value)} autofocus autocomplete="off" spellcheck="false" placeholder="flights.arrivals" /></label>
-    <label><span>Partitions</span><input type="number" min="1" max="1000" value=${partitions} onInput=${(e) => setPartitions(e.target.value)} /><small>Limits how many consumers of a group can read in parallel. ${TABLES[retention] ? 'A table gets more only by a split.' : 'It can be increased, but not decreased.'}</small></label>
+    <label><span>Partitions</span><input type="number" min="1" max="1000" value=${partitions} onInput=${(e) => setPartitions(e.target.value)} /><small>Limits how many consumers of a group can read in parallel. ${TABLES[retention] ? 'A table cannot be split, so choose enough.' : 'It can be increased, but not decreased.'}</small></label>
     <label><span>Retention</span><select value=${retention} onChange=${(e) => setRetention(e.target.value)}>${KEPT.map(([ms, text]) => html`<option value=${ms}>${text}</option>`)}</select>${retention === 'table' && html`<small>Compaction removes the earlier records of a key, also from its timeline.</small>`}</label>
     <${Failed} error=${error} />
     <p class="actions"><button class="main">Create</button></p></form><//>`;

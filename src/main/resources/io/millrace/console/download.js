@@ -2,10 +2,10 @@
 import {html, useEffect, useRef, useState, Dialog, Failed, Text, useSubmit} from './ui.js';
 import {bytes, count, plural, short} from './format.js';
 import {pieces, read} from './search.js';
-import {asJson, isCut, plain} from './value.js';
+import {asSaved, isCut, plain, withBinary} from './value.js';
 
 /** @typedef {Record<string, any>} Json */
-/** @typedef {{label: string, extension: string, type: string, head: string, line: (record: Json) => string}} Format */
+/** @typedef {{label: string, extension: string, type: string, head: string, isLoadable?: boolean, line: (shown: Json, stored: Json) => string}} Format */
 
 const MAX_RECORDS = 10000;
 const MAX_BYTES = 50e6;
@@ -42,7 +42,7 @@ function csv(label, separator) {
 
 /** @type {Format[]} */
 const FORMATS = [
-  {label: 'JSON Lines', extension: 'jsonl', type: 'application/jsonl', head: '', line: (record) => `${asJson(record, true)}\n`},
+  {label: 'JSON Lines', extension: 'jsonl', type: 'application/jsonl', head: '', isLoadable: true, line: (shown, stored) => `${asSaved(stored, shown)}\n`},
   csv('CSV', ','),
   csv('CSV with semicolons', ';'),
 ];
@@ -89,10 +89,12 @@ async function collect({topic, url, format, decodes, signal}, progress) {
     piece.missing.forEach((/** @type {Json} */ m) => notes.add(`Partition ${m.partition} was not searched: ${m.message}`));
     for (let at = 0; at < piece.records.length && !signal.stopped; at += STEP) {
       const found = piece.records.slice(at, at + STEP).map((/** @type {any} */ record) => plain(record));
-      const records = await complete(topic, found, decodes);
+      const shown = await complete(topic, found, decodes);
+      const stored = new Map((decodes && format.isLoadable ? await complete(topic, found, false) : shown).map((r) => [r.id, r]));
+      const records = shown.filter((r) => stored.has(r.id));
       if (records.length < found.length) notes.add('Some records were deleted during the download, and are omitted.');
       for (const record of records) {
-        const part = format.line(record);
+        const part = format.line(withBinary(record), withBinary(stored.get(record.id)));
         size += new TextEncoder().encode(part).length;
         if (parts.length === MAX_RECORDS || size > MAX_BYTES) return full();
         parts.push(part);
@@ -114,8 +116,8 @@ function save(name, content) {
   setTimeout(() => URL.revokeObjectURL(link.href), 60000);
 }
 
-/** @param {{topic: string, url: string, which: string, close: () => void}} props `url` is that of the search, and `which` says it in words */
-export default function Download({topic, url, which, close}) {
+/** @param {{topic: string, url: string, which: string, isNewestFirst: boolean, close: () => void}} props `url` is that of the search, and `which` says it in words */
+export default function Download({topic, url, which, isNewestFirst, close}) {
   const [chosen, setChosen] = useState(0);
   const [decodes, setDecodes] = useState(true);
   const [state, setState] = useState({});
@@ -128,14 +130,16 @@ export default function Download({topic, url, which, close}) {
     const {parts, notes} = await collect({topic, url, format, decodes, signal}, progress).finally(() => setState({}));
     if (signal.stopped) return;
     const name = `${topic}.${format.extension}`;
+    if (format.isLoadable && isNewestFirst) parts.reverse();
     if (parts.length > 0) save(name, new Blob([format.head, ...parts], {type: format.type}));
     setState({notes, text: parts.length > 0 ? `${name} has ${plural(parts.length, 'record')}.` : 'No record was found, so there is no file.'});
   });
   return html`<${Dialog} title="Download records" close=${close}><form class="stack" onSubmit=${submit}>
     <p><${Text} of=${which} />: up to ${count(MAX_RECORDS)} records or ${bytes(MAX_BYTES).replace('.0', '')}.</p>
     <label><span>Format</span><select value=${chosen} onChange=${(/** @type {any} */ e) => setChosen(Number(e.target.value))} autofocus>${FORMATS.map(({label}, i) => html`<option value=${i}>${label}</option>`)}</select>
-      <small>Binary content is in Base64.${chosen > 0 && ' Cells that look like formulas are prefixed with an apostrophe. Use semicolons if your decimal separator is a comma.'}</small></label>
+      <small>Binary content is in Base64. ${FORMATS[chosen].isLoadable ? html`The file has the stored bytes, the oldest record first, so <code>millrace produce --input records</code> can write them again.`
+        : 'Cells that look like formulas are prefixed with an apostrophe. Use semicolons if your decimal separator is a comma.'}</small></label>
     <label class="check"><input type="checkbox" checked=${decodes} onChange=${() => setDecodes(!decodes)} />Decode with the schema registry</label>
     <p class="effect" role="status">${state.text}</p>${state.notes?.map((/** @type {string} */ note) => html`<p class="note"><${Text} of=${note} /></p>`)}
-    <${Failed} error=${error} /><p class="actions"><button class="main" disabled=${state.busy}>Download</button></p></form><//>`;
+    <${Failed} error=${!state.busy && error} /><p class="actions"><button class="main" disabled=${state.busy}>Download</button></p></form><//>`;
 }

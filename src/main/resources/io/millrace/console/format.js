@@ -83,7 +83,7 @@ export const otherDay = (ms) => dayOf(ms) === dayOf(Date.now()) ? '' : dayOf(ms)
 
 /** When somebody says `15:28`, `2 h ago`, `2026-12-18 15:28`, a time with its offset, or milliseconds; NaN if that does not exist. */
 export function instant(text) {
-  const ago = /^\s*(\d+(?:\.\d+)?)\s*(s|min|h|d|days?)(\s+ago)?\s*$/.exec(text);
+  const ago = /^\s*(\d+(?:\.\d+)?)\s*(s|m|min|h|d|days?)(\s+ago)?\s*$/.exec(text);
   if (ago) return Math.round(Date.now() - ago[1] * UNIT_MS[ago[2][0]]);
   if (/^\s*\d{13}\s*$/.test(text)) return Number(text);
   const [, given, hour, rest, zone] = /^\s*(\d{4}-\d\d-\d\d)?[ T]*(?:(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?))? ?(Z|UTC|[+-]\d\d:\d\d)?\s*$/.exec(text) || [];
@@ -93,8 +93,14 @@ export function instant(text) {
   return Date.parse(`${day}T${hour ? two(hour) + rest : '00:00'}${zone?.replace('UTC', 'Z') ?? (view.clock === 'utc' ? 'Z' : '')}`);
 }
 
+/**
+ * The meaning of -2 in a limit of the local log; undefined for any other value or setting.
+ * @type {(name: string, value: string) => string | undefined}
+ */
+export const inherited = (name, value) => value === '-2' && /local\.retention\./.test(name) ? `the same as ${name.replace(/.*local\./, '')}` : undefined;
+
 /** `6 h` as milliseconds; anything else as it is. */
 export function milliseconds(text) {
-  const m = /^\s*(\d+(?:\.\d+)?)\s*(ms|s|min|h|d|days?)\s*$/.exec(text);
+  const m = /^\s*(\d+(?:\.\d+)?)\s*(ms|s|m|min|h|d|days?)\s*$/.exec(text);
   return m ? String(Math.round(m[1] * (m[2] === 'ms' ? 1 : UNIT_MS[m[2][0]]))) : text;
 }

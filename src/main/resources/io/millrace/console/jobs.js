@@ -22,21 +22,22 @@ const nameOf = (job) => `offset ${job.offset} of ${job.topic} ${job.partition}`;
  * @param {Json} [start]
  */
 async function readPage(name, dead, start) {
-  /** @type {{partitions: Json[]}} */
-  const {partitions} = await request('GET', `v1/groups/${encodeURIComponent(name)}`);
-  const size = (/** @type {Json} */ p) => Number(dead ? p.dead : p.lag);
+  /** @type {{partitions: Json[], goneDeadLetters: ?string, incomplete?: boolean}} */
+  const {partitions, goneDeadLetters, incomplete} = await request('GET', `v1/groups/${encodeURIComponent(name)}`);
+  const size = (/** @type {Json} */ p) => Number((dead ? p.deadLetters : p.lag) ?? NaN);
   const first = partitions.findIndex((p) => p.topic === start?.topic && p.partition === start?.partition);
   const failed = partitions.filter((p) => p.error);
   /** @type {Json[]} */
   const records = [];
-  for (const p of partitions.slice(Math.max(0, first)).filter((each) => size(each) > 0)) {
+  for (const p of partitions.slice(Math.max(0, first)).filter((each) => !each.error && size(each) !== 0)) {
     if (records.length > SHOWN) break;
     const fromOffset = p === partitions[first] ? start?.offset : '0';
     const found = await request('POST', queuePath(name, 'peek'), {topic: p.topic, partition: p.partition, fromOffset, maxRecords: SHOWN + 1 - records.length, dead});
     records.push(...found.records);
     failed.push(...found.failed);
   }
-  return {records: records.slice(0, SHOWN), next: records[SHOWN], failed, total: partitions.reduce((sum, p) => sum + size(p), 0)};
+  return {records: records.slice(0, SHOWN), next: records[SHOWN], failed, incomplete, gone: dead ? Number(goneDeadLetters) : 0,
+    total: partitions.filter((p) => !p.error).reduce((sum, p) => sum + size(p), 0)};
 }
 
 /**
@@ -49,6 +50,17 @@ function LostReasons({name}) {
   return (answer || error) && html`<p class="note">The queue keeps reasons only until its leader changes or restarts. ${topic
     ? html`They stay in the header <code>__dlq.errors.message</code> of <a href=${topicAddress(topic, '/records')}><${Text} of=${topic} /></a>.`
     : 'A dead-letter topic stores them.'}</p>`;
+}
+
+/**
+ * The way to the dead letters that the queue cannot deliver again.
+ * @param {{name: string, gone: number}} props
+ */
+function Gone({name, gone}) {
+  const {answer, error} = useAnswer(`v1/queues/${encodeURIComponent(name)}`);
+  const topic = answer?.settings['errors.deadletterqueue.topic.name'];
+  return (answer || error) && html`<p class="note">${plural(gone, 'dead letter')} cannot be redelivered: the topic no longer has the records, or the queue has forgotten them. ${topic
+    ? html`Their copies are in <a href=${topicAddress(topic, '/records')}><${Text} of=${topic} /></a>, and` : 'If the queue has a dead-letter topic,'} <code>millrace queue requeue <${Text} of=${name} /></code> brings them back.</p>`;
 }
 
 /** @param {{job: Json}} props */
@@ -94,8 +106,8 @@ export default function Jobs({name, dead, changed}) {
   const {answer, error, again, stale} = useAnswer(`${queuePath(name, 'peek')} ${start ? nameOf(start) : ''}`, 5000, () => readPage(name, dead, start));
   const [order, setOrder] = useState(/** @type {?Order} */ (null));
   if (!answer) return html`<${Failed} error=${error} again=${again} />`;
-  /** @type {{records: Json[], next?: Json, failed: Json[], total: number}} */
-  const {records, next, failed, total} = answer;
+  /** @type {{records: Json[], next?: Json, failed: Json[], total: number, gone: number, incomplete?: boolean}} */
+  const {records, next, failed, total, gone, incomplete} = answer;
   /** @type {(verb: string, action: Order['action'], job: Json) => unknown} */
   const button = (verb, action, job) => html`<button class="quiet tight" aria-label="${verb} ${nameOf(job)}" onClick=${() => setOrder({action, job})}>${verb}…</button>`;
   /** @type {[string, string, (job: Json) => unknown][]} */
@@ -108,9 +120,10 @@ export default function Jobs({name, dead, changed}) {
   ];
   return html`<${Failed} error=${error} again=${again} />
     ${failed.map((p) => html`<p class="note"><${Warn}><${Text} of=${`${p.topic} ${p.partition}: ${p.error}`} /><//></p>`)}
-    ${records.length + failed.length === 0 && html`<p class="empty">${start ? 'No further records.' : dead ? 'No dead letters to redeliver.' : 'No unfinished records.'}</p>`}
+    ${gone > 0 && html`<${Gone} name=${name} gone=${gone} />`}
+    ${records.length + failed.length + gone === 0 && html`<p class="empty">${start ? 'No further records.' : incomplete ? 'None in the topics that you may see.' : dead ? 'No dead letters to redeliver.' : 'No unfinished records.'}</p>`}
     ${records.length > 0 && html`<${Table} rows=${records} id=${nameOf} columns=${columns} />`}
-    ${(start || next) && html`<p class="actions"><span class="soft">Page ${starts.length + 1}, with ${count(records.length)} of ${failed.length > 0 && 'at least '}${plural(total, dead ? 'dead letter' : 'record')}.</span>
+    ${(start || next) && html`<p class="actions"><span class="soft">Page ${starts.length + 1}, with ${count(records.length)}${total >= 0 && ` of ${failed.length > 0 ? 'at least ' : ''}${plural(total, dead ? 'dead letter' : 'record')}`}.</span>
       <button disabled=${!start || stale} onClick=${() => setStarts(starts.slice(0, -1))}>Previous</button><button disabled=${!next || stale} onClick=${() => setStarts([...starts, next])}>Next</button></p>`}
     ${dead && records.some((job) => !job.reason) && html`<${LostReasons} name=${name} />`}
     ${records.length > 0 && html`<p class="actions">${dead && html`<button onClick=${() => setOrder({action: 'redeliver'})}>Redeliver all…</button>`}<button onClick=${() => setOrder({action: 'purge'})}>Purge all…</button></p>`}

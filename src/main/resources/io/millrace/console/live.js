@@ -1,6 +1,7 @@
 // Records as they are written, by the stream protocol: all of them while they are few, else a sample of the newest. What a page is sent
 // is bounded by the credit it grants, however fast the topic is.
 import {askForLogIn, isRefused, openStream} from './api.js';
+import {pieces} from './search.js';
 import {parse, toRow} from './value.js';
 
 const TICK_MS = 500;
@@ -36,11 +37,14 @@ export function follow(topic, {partitions, partition, first, wants}, listener) {
   let pingedAt;
   let retryMs = FIRST_RETRY_MS;
   let over = false;
+  /** Whether the records from before the subscription are being searched. They come first. */
+  let isSearching = false;
+  const signal = {stopped: false};
 
   const send = (type, fields) => socket.send(JSON.stringify({type, ...fields}));
   /** After a lost connection from where it ended. */
   const start = () => positions.size === 0
-    ? {start: 'last', lastRecords: String(Math.max(1, Math.ceil(first / read)))}
+    ? {start: 'latest'}
     : {start: 'continue', offsets: offsets([...positions.keys()])};
   const offsets = (list) => list.map((p) => ({topic, partition: p, offset: positions.get(p)}));
 
@@ -75,15 +79,34 @@ export function follow(topic, {partitions, partition, first, wants}, listener) {
   };
 
   const flush = () => {
+    if (isSearching) return;
     const records = arrived.sort((a, b) => b.timestampMs - a.timestampMs || b.offset - a.offset);
     arrived = [];
     listener({records, gaps: records.length > 0 ? gaps : []});
     if (records.length > 0) gaps = [];
   };
 
+  /** Adds the newest records of all partitions together. A share of each would leave out some of a busy one. */
+  const addEarlier = async (ends) => {
+    isSearching = true;
+    let note;
+    try {
+      for await (const piece of pieces(`v1/topics/${encodeURIComponent(topic)}/find?decode=schema&from=newest&partition=${partition ?? ''}`, '', first, signal)) {
+        arrived.push(...piece.records.filter((r) => BigInt(r.offset) < BigInt(ends.get(r.partition) ?? 0)).map((r) => toRow(r)));
+      }
+    } catch (error) {
+      note = error.message;
+    }
+    isSearching = false;
+    if (over) return;
+    flush();
+    if (note) listener({records: [], note});
+  };
+
   const take = (message) => {
     switch (message.type) {
       case 'subscribed':
+        if (positions.size === 0) addEarlier(new Map(message.positions.map((p) => [p.partition, p.nextOffset])));
         message.positions.forEach((p) => positions.set(p.partition, p.nextOffset));
         retryMs = FIRST_RETRY_MS;
         break;
@@ -154,7 +177,7 @@ export function follow(topic, {partitions, partition, first, wants}, listener) {
       else send('ping', {nonce: '1'});
       pingedAt = Date.now();
     }
-    if (seeking || document.hidden || !wants()) return;
+    if (seeking || isSearching || document.hidden || !wants()) return;
     if (credit.records > 0 && credit.bytes > 0) {
       grant();
     } else {
@@ -167,6 +190,7 @@ export function follow(topic, {partitions, partition, first, wants}, listener) {
   const timer = setInterval(tick, TICK_MS);
   return () => {
     over = true;
+    signal.stopped = true;
     clearInterval(timer);
     window.removeEventListener('logged-in', connect);
     socket.close();

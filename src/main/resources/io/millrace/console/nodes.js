@@ -1,5 +1,6 @@
 // The nodes: who is away, full, or being drained.
 import {html, useState, useAnswer, usePlan, Awaited, Dialog, Failed, Missing, Table, Text, Warn, say, sayFailed} from './ui.js';
+import {useCluster} from './answers.js';
 import {request} from './api.js';
 import {Events} from './events.js';
 import Memory from './memory.js';
@@ -46,8 +47,8 @@ function Drain({node, hasPlans, close}) {
     say(`Node ${node.nodeId} is being drained.`);
     close();
   }, lossesOf);
-  return html`<${Dialog} title=${`Drain node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
-    <p>Leadership of its ${plural(node.leads, 'partition')} would move immediately. It would give up its ${plural(node.replicas, 'replica')}${node.recordsBytes !== undefined && `, ${bytes(node.recordsBytes)}`}. It can be decommissioned once it has none.</p>
+  return html`<${Dialog} title=${`Drain node ${node.nodeId}`} close=${close} wide><form class="stack" onSubmit=${submit}>
+    <p>${!node.fenced && `Leadership of its ${plural(node.leads, 'partition')} would move immediately. `}It would give up its ${plural(node.replicas, 'replica')}${node.recordsBytes !== undefined && `, ${bytes(node.recordsBytes)}`}. It can be decommissioned once it has none.</p>
     ${node.clients > 0 && html`<p>It has ${plural(node.clients, 'client')}, of which ${count(node.clients - node.followingClients)} cannot follow without a proxy or a second configured address.</p>`}
     <${Consequences} report=${report} />
     ${report && plan && html`<${Plan} plan=${plan} />`}
@@ -68,7 +69,7 @@ function summary(nodes) {
 }
 
 export default function Nodes() {
-  const {answer, error, again} = useAnswer('v1/cluster', 5000);
+  const {answer, error, again} = useCluster(5000);
   const [drain, setDrain] = useState(null);
   const [forget, setForget] = useState(null);
   const nodes = answer?.brokers || [];
@@ -84,6 +85,7 @@ export default function Nodes() {
     }
     again();
   };
+  const action = (label, b, run) => html`<button key=${label} class="quiet tight" onClick=${() => run(b)}>${label}<span class="hidden"> node ${b.nodeId}</span></button>`;
   const columns = [
     ['Node', '', (b) => html`<b>${b.nodeId}</b> <span class="soft p3"><${Text} of=${(b.endpoints?.http || b.endpoints?.kafka || '').replace(/:\d+$/, '')} /></span>`],
     ['Rack', 'w6 p2', (b) => b.rack ? html`<${Text} of=${b.rack} />` : UNKNOWN],
@@ -96,13 +98,14 @@ export default function Nodes() {
     ['CPU', 'num p2', (b) => percent(b.cpu)],
     ['Disk', 'w12 use', (b) => b.diskBytes === undefined ? UNKNOWN : html`<${Disk} node=${b} />`],
     ['Uptime', 'num p4', (b) => ago(b.startedMs)],
-    ['', 'num w8', (b) => nodes.length === 1 ? UNKNOWN : b.fenced && (!b.draining || b.replicas === 0) ? html`<button class="quiet" onClick=${() => setForget(b)}>Forget…<span class="hidden"> node ${b.nodeId}</span></button>`
-      : b.draining ? html`<button class="quiet" onClick=${() => stay(b)}>Keep<span class="hidden"> node ${b.nodeId}</span></button>`
-      : html`<button class="quiet" onClick=${() => setDrain(b)}>Drain…<span class="hidden"> node ${b.nodeId}</span></button>`],
+    ['', 'num w8 wraps', (b) => nodes.length === 1 ? UNKNOWN : html`${b.draining ? (!b.fenced || b.replicas > 0) && action('Keep', b, stay) : action('Drain…', b, setDrain)}${b.fenced && (!b.draining || b.replicas === 0) && action('Forget…', b, setForget)}`],
   ];
+  const staying = nodes.filter((b) => !b.draining).map((b) => b.nodeId);
+  const isPair = staying.length === 2 && answer.voters.length === 1 && staying.includes(answer.voters[0]);
   return html`
-    <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${isOld ? 'Last known state.' : summary(nodes)} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} Cluster ${answer.clusterId}.</p>`}</div>
+    <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${isOld ? 'Last known state.' : summary(nodes)} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} ${nodes.length > 1 && `Voters: ${answer.voters.join(', ')}. `}Cluster ${answer.clusterId}.</p>`}</div>
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer?.missing} away=${nodes} />
+    ${isPair && html`<p class="note">Two nodes have one voter, so the cluster stops whenever node ${answer.voters[0]} does. Three nodes survive the failure of any one.</p>`}
     ${answer && html`<${Table} rows=${nodes} id=${(b) => b.nodeId} columns=${columns} />`}
     ${nodes.some((b) => b.memory) && html`<${Memory} nodes=${nodes} />`}
     ${nodes.some((b) => b.remote) && html`<${Store} nodes=${nodes} />`}

@@ -1,9 +1,11 @@
 // Is all well, what needs somebody, how much flows.
 import {html, useState, Awaited, Copy, Failed, GroupLink, Missing, Problems, Table, TopicLink, useLate} from './ui.js';
 import {behind, useCluster, useGroups, useProblems, useTopics} from './answers.js';
+import {isLoggedIn} from './api.js';
 import {Chart} from './chart.js';
 import {CreateTopic} from './create.js';
 import {ago, bytes, plural, short} from './format.js';
+import {lagOf} from './groups.js';
 
 /**
  * The address of the Kafka listener of this node, if it has one and the user may see it.
@@ -37,13 +39,13 @@ export default function Overview() {
   const started = c && Math.min(...c.brokers.map((b) => b.startedMs ?? Infinity));
   return html`
     <div class="title"><h1 tabindex="-1">${health.answer?.headline || health.answer?.sentence || 'The state of the cluster is not known'}</h1>
-      <p class="soft">${c && html`${plural(c.brokers.length, 'node')} · <a href="#/topics">${plural(topics.answer?.count ?? c.topicCount, 'topic')}</a> · ${plural(topics.answer?.partitionCount ?? c.partitionCount, 'partition')}${Number.isFinite(started) && ` · up for ${ago(started)}`}`}</p></div>
+      <p class="soft">${c && html`${plural(c.brokers.length, 'node')} · ${topics.answer?.count === 0 && isLoggedIn() ? 'no topic that you may see' : html`<a href="#/topics">${plural(topics.answer?.count ?? c.topicCount, 'topic')}</a> · ${plural(topics.answer?.partitionCount ?? c.partitionCount, 'partition')}`}${Number.isFinite(started) && ` · up for ${ago(started)}`}`}</p></div>
     <${Failed} error=${health.error} /><${Missing} nodes=${topics.answer?.missing} away=${c?.brokers} />
     ${health.answer?.problems.length > 0 && html`<section aria-label="Needs attention"><${Problems} problems=${health.answer.problems.toSorted((a, b) => b.rejectsClients - a.rejectsClients)} /></section>`}
-    ${topics.answer?.count === 0 ? html`<${FirstSteps} kafka=${kafkaAddress(c)} />` : html`
+    ${topics.answer?.count === 0 && !late.some((g) => g.incomplete) ? html`<${FirstSteps} kafka=${kafkaAddress(c)} />` : html`
       <div class="pair"><${Chart} title="Records per second" of="records" format=${short} denied=${denied} /><${Chart} title="Bytes per second" of="bytes" format=${bytes} denied=${denied} /></div>
       <div class="pair">
         <section><h2><a href="#/topics">Busiest topics</a></h2><${Failed} error=${topics.error} /><${Table} rows=${topics.answer?.topics || []} columns=${[['Topic', '', (t) => html`<${TopicLink} name=${t.name} />`], ['Records/s', 'num', (t) => short(t.recordsInPerSecond)], ['Bytes/s', 'num', (t) => bytes(t.bytesInPerSecond)]]} /></section>
-        <section><h2><a href="#/groups">Highest consumer lag</a></h2><${Failed} error=${groups.error} />${groups.answer?.notExamined > 0 && html`<p class="note">Not examined: ${plural(groups.answer.notExamined, 'group')}.</p>`}${late.length === 0 ? html`<p class="empty">${groups.answer ? 'No consumer groups yet.' : 'Consumer groups are unavailable.'}</p>` : html`<${Table} rows=${late} columns=${[['Group', '', (g) => html`<${GroupLink} name=${g.name} />`], ['Lag', 'num', (g) => short(g.lag)], ['Time lag', 'num', behind]]} />`}</section>
+        <section><h2><a href="#/groups">Highest consumer lag</a></h2><${Failed} error=${groups.error} />${groups.answer?.notExamined > 0 && html`<p class="note">Not examined: ${plural(groups.answer.notExamined, 'group')}.</p>`}${late.length === 0 ? html`<p class="empty">${!groups.answer ? 'Consumer groups are unavailable.' : isLoggedIn() ? 'No consumer groups that you may see.' : 'No consumer groups yet.'}</p>` : html`<${Table} rows=${late} columns=${[['Group', '', (g) => html`<${GroupLink} name=${g.name} />`], ['Lag', 'num', lagOf], ['Time lag', 'num', behind]]} />`}</section>
       </div>`}`;
 }

@@ -5,9 +5,9 @@ import {count} from './format.js';
 
 /** @typedef {Record<string, any>} Json */
 
-/** @param {{partitions: Json[]}} props */
-export default function Queue({partitions}) {
-  if (partitions.length === 0) return html`<p class="empty">No worker has fetched records yet.</p>`;
+/** @param {{partitions: Json[], isHidden?: boolean}} props */
+export default function Queue({partitions, isHidden}) {
+  if (partitions.length === 0) return html`<p class="empty">${isHidden ? 'You may not see its partitions.' : 'No worker has fetched records yet.'}</p>`;
   /** @type {(label: string, name: string, priority?: string) => [string, string, (p: Json) => string]} */
   const figure = (label, name, priority = '') => [label, `num ${priority}`, (p) => count(p[name])];
   /** @type {(label: string, name: string) => unknown[]} */
@@ -19,7 +19,7 @@ export default function Queue({partitions}) {
     figure('Locked', 'locked', 'p2'),
     figure('Delayed', 'delayed', 'p2'),
     ...ifAny('Moving', 'moving'),
-    figure('Dead', 'dead', 'p2'),
+    figure('Dead', 'deadLetters', 'p2'),
     ['Oldest waiting', 'num wide', behind],
   ]} />`;
 }

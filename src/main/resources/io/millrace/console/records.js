@@ -84,14 +84,15 @@ function hasOlder(records, partitions) {
 /** @type {(fields: Record<string, string>) => string} */
 const parameters = (fields) => Object.entries(fields).map(([name, value]) => value && `&${name}=${encodeURIComponent(value)}`).join('');
 
-function useAddress(name, fields) {
+/** Keeps the search in the address, and its page in the history, where a reload finds both. */
+function useAddress(name, fields, turn) {
   const own = useRef(location.hash);
   useEffect(() => {
     if (location.hash !== own.current) return; // somebody has just left
     const q = new URLSearchParams(Object.entries(fields).filter(([, v]) => v));
-    history.replaceState(null, '', topicAddress(name, String(q) && `/records?${q}`));
+    history.replaceState(turn && {turn}, '', topicAddress(name, String(q) && `/records?${q}`));
     own.current = location.hash;
-  }, Object.values(fields));
+  }, [...Object.values(fields), turn]);
 }
 
 export function Records({topic, query, writeLike, isErased, erase}) {
@@ -111,7 +112,7 @@ export function Records({topic, query, writeLike, isErased, erase}) {
   const [chosen, setOpen] = useState(null);
   const open = chosen && !isErased(chosen) ? chosen : null;
   const [paused, setPaused] = useState(false);
-  const [turned, setTurned] = useState(null);
+  const [turned, setTurned] = useState(history.state?.turn ?? null);
   const [downloads, setDownloads] = useState(false);
   const [held, setHeld] = useState(false);
   const table = useRef();
@@ -177,7 +178,7 @@ export function Records({topic, query, writeLike, isErased, erase}) {
     }
     setState((old) => turn ? {...old, error: null, busy: true} : {records: old.records, busy: true});
     // A page stays until the next one has a record.
-    const progress = (page) => setState((old) => turn && page.records.length === 0 && (page.done || page.busy)
+    const progress = (page) => setState((old) => turn && old.again && page.records.length === 0 && (page.done || page.busy)
       ? {...old, busy: page.busy, scanned: page.scanned, missing: page.missing, end: page.done && page.onward} : page);
     search(find, {from, next: '', ...turn, isNewestFirst}, signal, progress)
       .then((newest) => way === 'live' && watch(find, newest, wants, add, signal))
@@ -186,7 +187,7 @@ export function Records({topic, query, writeLike, isErased, erase}) {
   }, [question, turn]);
 
   // The address leads back to what is shown, so it can be sent to somebody.
-  useAddress(name, {from: way === 'live' ? '' : way, at: way === 'timestamp' && since ? new Date(since).toISOString() : at[way] || '', partition, ...asked, open: open?.id || ''});
+  useAddress(name, {from: way === 'live' ? '' : way, at: way === 'timestamp' && since ? new Date(since).toISOString() : at[way] || '', partition, ...asked, open: open?.id || ''}, turn);
   useEffect(() => {
     const [p, offset] = (query.get('open') || '').split(':');
     if (!offset) return;
@@ -220,6 +221,7 @@ export function Records({topic, query, writeLike, isErased, erase}) {
     const all = [...table.current.querySelectorAll('.open')];
     all[Math.max(0, Math.min(all.length - 1, all.indexOf(document.activeElement) + by))]?.focus();
   };
+  const ask = () => setAsked({match: typed.match.trim(), where: typed.where.trimEnd(), select: typed.select.trimEnd()});
   const setTime = (text) => {
     setAt({...at, timestamp: text});
     setSince(instant(text));
@@ -254,17 +256,17 @@ export function Records({topic, query, writeLike, isErased, erase}) {
     onInput=${({target: {value}}) => { setTyped({...typed, [id]: value}); if (!value) setAsked({...asked, [id]: ''}); }} /></label>`;
   const which = `The ${select && 'whole '}records${partition && ` of partition ${partition}`}${match && ` with "${match}"`}${where && ` where ${where}`}, from ${{timestamp: clock(since, true, false), offset: `offset ${at.offset || 0}`, earliest: 'the oldest'}[way] ?? 'the newest'} ${isNewestFirst ? 'back' : 'on'}`;
   return html`
-    <form class="bar records-bar" onSubmit=${(e) => { e.preventDefault(); setAsked({match: typed.match.trim(), where: typed.where.trimEnd(), select: typed.select.trimEnd()}); }}>
+    <form class="bar records-bar" onSubmit=${(e) => { e.preventDefault(); ask(); }}>
       <fieldset class="segments"><legend class="hidden">Which records</legend>${WAYS.map(([value, label, before]) => html`<label key=${value}><input type="radio" name="way" checked=${way === value} onChange=${() => { setWay(value); setSince(instant(at.timestamp)); setPaused(false); setOpen(null); }} /><span>${before && html`<b class="from">${before}</b>`}${label}</span></label>`)}</fieldset>
       ${way === 'timestamp' && html`<label key="time"><span class="hidden">Time</span><input class="offset" value=${at.timestamp} aria-invalid=${!instant(at.timestamp)} onInput=${(e) => setTime(e.target.value)} /></label>`}
-      ${way === 'offset' && html`<label key="offset"><span class="hidden">Offset</span><input class="offset" inputmode="numeric" value=${at.offset} onChange=${(e) => setAt({...at, offset: e.target.value.replace(/\D/g, '')})} /></label>`}
+      ${way === 'offset' && html`<label key="offset"><span class="hidden">Offset</span><input class="offset" inputmode="numeric" value=${at.offset} onInput=${(e) => setAt({...at, offset: e.target.value.replace(/\D/g, '')})} /></label>`}
       <label key="partition"><span class="hidden">Partition</span><select value=${partition} onChange=${(e) => setPartition(e.target.value)}><option value="">All partitions</option>${topic.partitions.map((p) => html`<option value=${p.partition}>Partition ${p.partition}</option>`)}</select></label>
       ${field('match', 'Search in key, value or headers', 'Text or from:FRA')}
       <button>Search</button>
       <div class="bar query">${field('where', 'Where', "key = 'PHX' AND value.delay > 15")}${field('select', 'Select', 'delay,gate.name')}</div>
     </form>
-    <div class="status-line">${way === 'live' && html`<button class="quiet pause" disabled=${!!open} onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>`}<span role="status">${status()}</span>${way !== 'live' && pager('Pages')}<button class="quiet" onClick=${() => setDownloads(true)}>Download…</button></div>
-    ${downloads && html`<${OnDemand} file="download" topic=${name} url="${findWhole}&from=${from}" which=${which} close=${() => setDownloads(false)} />`}
+    <div class="status-line">${way === 'live' && html`<button class="quiet pause" disabled=${!!open} onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>`}<span role="status">${status()}</span>${way !== 'live' && pager('Pages')}<button class="quiet" onClick=${() => { ask(); setDownloads(true); }}>Download…</button></div>
+    ${downloads && html`<${OnDemand} file="download" topic=${name} url="${findWhole}&from=${from}" which=${which} isNewestFirst=${isNewestFirst} close=${() => setDownloads(false)} />`}
     ${searchedKey && topic.keyHistory && html`<p class="note">A search scans the whole topic. The <a href=${timelineAddress(name, new TextEncoder().encode(searchedKey))}>timeline of <${Text} of=${searchedKey} /></a> uses its index.</p>`}
     <${Failed} error=${state.error} />${state.missing?.map((m) => html`<p class="note">Partition ${m.partition} was not searched: <${Text} of=${m.message} /></p>`)}
     ${state.records.some((r) => r.erased) && html`<p class="soft">A marker tells consumers of an erasure. An erased key leaves one in each partition. Markers and erased records still count in the topic's total.</p>`}
@@ -340,9 +342,10 @@ function inFull(of, part) {
  * @param {{id: number, topic: string}} props
  */
 function SchemaName({id, topic}) {
-  const {answer = []} = useAnswer(`registry/schemas/ids/${id}/versions`);
-  const found = answer.find((each) => each.subject === `${topic}-value`) ?? answer[0];
-  return found ? html`<${Text} of=${found.subject} />, version ${found.version}` : `schema id ${id}`;
+  const {answer = []} = useAnswer(`registry/schemas/ids/${id}/versions?deleted=true`);
+  const own = answer.find((each) => each.subject === `${topic}-value`);
+  const found = own ?? answer[0];
+  return html`${!own && `schema id ${id}${found ? ', as in ' : ''}`}${found && html`<${Text} of=${found.subject} />, version ${found.version}`}`;
 }
 
 function Opened({record, topic, step, close, writeLike, erase}) {
@@ -365,8 +368,12 @@ function Opened({record, topic, step, close, writeLike, erase}) {
   const shapes = [...(isJson ? [['json', 'JSON']] : []), ...(v.text !== undefined ? [['text', 'Text']] : []), ['hex', 'Hex']];
   const chosen = shapes.some(([s]) => s === shape) ? shape : shapes[0][0];
   const most = all ? Infinity : SHOWN;
+  // Hex is of the bytes in the log, which a decoded record does not have.
+  const needsStored = chosen === 'hex' && Boolean(r.storedBytes || r.isValueDecoded);
+  const {answer: stored, error: unread} = useAnswer(needsStored && r.id, 0, () => readOne(topic, r.partition, r.offset, 'none'));
+  const raw = needsStored ? stored && decode(stored) : v;
   const content = () => chosen === 'json' ? pretty(v.text, most).map(([kind, text]) => kind ? html`<span class=${kind}>${visible(text)}</span>` : text)
-    : chosen === 'text' ? visible(v.text.slice(0, most)) : hex(v.bytes, all ? Infinity : undefined);
+    : chosen === 'text' ? visible(v.text.slice(0, most)) : raw && hex(raw.bytes, all ? Infinity : undefined);
   return html`<aside class="opened-record" aria-label="Record">
     <header><h2 ref=${head} tabindex="-1">Partition ${r.partition}, offset ${count(r.offset)}</h2>
       <button class="quiet" aria-label="Record above" onClick=${() => step(-1)}>↑</button><button class="quiet" aria-label="Record below" onClick=${() => step(1)}>↓</button><button class="quiet" aria-label="Close" onClick=${close}>✕</button></header>
@@ -374,11 +381,12 @@ function Opened({record, topic, step, close, writeLike, erase}) {
     <p class="actions">${whole && html`<${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} />`}<${Copy} label="Copy link" text=${() => location.href} />${writeLike && !r.erased && html`<button onClick=${() => writeLike(r)}>Write one like it</button>`}${erase && html`<button onClick=${() => erase({target: {partition: r.partition, offset: r.offset}})}>Erase…</button>`}</p>
     <div class="value-head"><h3>Key</h3><${KeyLink} topic=${topic} record=${r}>Timeline<//></div><pre class="one">${inFull(r, 'key')}</pre>
     <div class="value-head"><h3>Headers</h3>${trace && traceUrl && html`<a href=${traceUrl.replace('{traceId}', encodeURIComponent(trace))} target="_blank" rel="noreferrer">Open trace</a>`}</div>${r.headers.length === 0 ? html`<p class="soft">none</p>` : html`<dl class="headers">${r.headers.map((h) => html`<div><dt><${Text} of=${h.name} /></dt><dd>${inFull(h, 'value')}</dd></div>`)}</dl>`}
-    <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(r.size ?? v.size)}${schemaId ? html`, <${SchemaName} key=${schemaId} id=${schemaId} topic=${topic} />` : ''}</span>
+    <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(r.storedBytes ?? r.size ?? v.size)}${schemaId ? html`, <${SchemaName} key=${schemaId} id=${schemaId} topic=${topic} />` : ''}</span>
       ${v.kind !== 'null' && html`<fieldset class="segments small"><legend class="hidden">Show the value as</legend>${shapes.map(([s, label]) => html`<label key=${s}><input type="radio" name="shape" checked=${s === chosen} onChange=${() => setShape(s)} /><span>${label}</span></label>`)}</fieldset>`}</div>
     ${r.schemaError && html`<p class="note"><${Text} of=${r.schemaError} /></p>`}
     ${v.kind === 'null' ? html`<p>${r.erased ? `A marker: ${r.erased.offset ? `the record at offset ${r.erased.offset} is` : 'the earlier records of a key are'} erased.` : 'No value (a tombstone): the key is deleted.'}</p>` : html`<pre class="whole" tabindex="0" aria-label="Value"><bdi>${content()}</bdi></pre>`}
     ${!whole && html`<p class="soft">Loading the rest.</p>`}
-    ${whole && !all && v.size > (chosen === 'hex' ? 4096 : SHOWN) && html`<p class="more"><button onClick=${() => setAll(true)}>Show all ${bytes(v.size)}</button></p>`}
+    <${Failed} error=${needsStored && unread} />
+    ${whole && !all && raw?.size > (chosen === 'hex' ? 4096 : SHOWN) && html`<p class="more"><button onClick=${() => setAll(true)}>Show all ${bytes(raw.size)}</button></p>`}
   </aside>`;
 }

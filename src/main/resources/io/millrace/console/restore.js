@@ -59,9 +59,9 @@ function Outcome({report, close}) {
     <p class="actions links"><a href=${topicAddress(report.name)} onClick=${close}>Open the topic</a></p></div>`;
 }
 
-/** @param {{topic?: string, close: () => void}} props with a `topic`, its deleted records are meant */
-export default function Restore({topic, close}) {
-  return topic ? html`<${RestoreForm} topic=${topic} close=${close} />` : html`<${FormWithTrash} close=${close} />`;
+/** @param {{topic?: string, deleted?: string, close: () => void}} props with a `topic`, its deleted records are meant; `deleted` names a topic that is gone */
+export default function Restore({topic, deleted, close}) {
+  return topic || deleted ? html`<${RestoreForm} topic=${topic} deleted=${deleted} close=${close} />` : html`<${FormWithTrash} close=${close} />`;
 }
 
 /**
@@ -73,9 +73,9 @@ function FormWithTrash({close}) {
   return (trash.answer || trash.error) && html`<${RestoreForm} trash=${trash} close=${close} />`;
 }
 
-/** @param {{topic?: string, trash?: Trash, close: () => void}} props */
-function RestoreForm({topic = '', trash, close}) {
-  const [form, setForm] = useState({topic, newName: topic && `${topic}-restored`, before: '', source: 'auto'});
+/** @param {{topic?: string, deleted?: string, trash?: Trash, close: () => void}} props */
+function RestoreForm({topic = '', deleted = '', trash, close}) {
+  const [form, setForm] = useState({topic: topic || deleted, newName: topic && `${topic}-restored`, before: '', source: 'auto'});
   const [isBusy, setBusy] = useState(false);
   const [report, setReport] = useState(null);
   const field = (/** @type {string} */ name) => ({name, value: form[name], onInput: (/** @type {{target: HTMLInputElement}} */ e) => setForm({...form, [name]: e.target.value})});
@@ -96,7 +96,7 @@ function RestoreForm({topic = '', trash, close}) {
   return html`<${Dialog} title=${topic ? 'Restore deleted records' : 'Restore a topic'} close=${close}>${report ? html`<${Outcome} report=${report} close=${close} />` : html`
     <form class="stack" onSubmit=${submit}>
       <p>The records are restored into a new topic, with their original offsets. No existing topic changes.</p>
-      ${!topic && html`<${InTrash} trash=${trash} choose=${choose} />
+      ${!topic && html`${trash && html`<${InTrash} trash=${trash} choose=${choose} />`}
         <label><span>Topic</span><input ...${field('topic')} required autofocus autocomplete="off" spellcheck="false" /></label>`}
       <label><span>New name</span><input ...${field('newName')} placeholder=${form.topic} autocomplete="off" spellcheck="false" /><small>Required if the topic still exists.</small></label>
       <label><span>Before</span><input type="datetime-local" step="1" ...${field('before')} /><small>Optional: a time before the deletion, in your time zone.</small></label>

@@ -35,11 +35,12 @@ function Difference({versions}) {
 
 /** @param {{name: string, base: Json, versions: number[], done: () => void}} props the new version begins as `base`, and keeps its references */
 function Draft({name, base, versions, done}) {
-  const [draft, setDraft] = useState(textOf(base));
+  const [first] = useState(textOf(base));
+  const [draft, setDraft] = useState(first);
   const [fits, setFits] = useState(null);
-  const {submit, error} = useSubmit(async () => {
+  const {submit, error} = useSubmit(async (/** @type {{submitter?: HTMLButtonElement}} */ {submitter}) => {
     const body = {schema: draft, schemaType: base.schemaType, references: base.references};
-    if (fits?.is_compatible) {
+    if (submitter?.name === 'register') {
       const {id} = await request('POST', `${subjectPath(name)}/versions`, body);
       const {version} = await request('POST', subjectPath(name), body);
       say(versions.includes(version) ? `This is version ${version} already, so nothing was registered.` : `Registered with id ${id}.`);
@@ -48,12 +49,12 @@ function Draft({name, base, versions, done}) {
       setFits(await request('POST', `registry/compatibility/subjects/${encodeURIComponent(name)}/versions?verbose=true&warnings=true`, body));
     }
   });
-  return html`<form class="stack" onSubmit=${submit}>
+  return html`<form class="stack" data-draft=${draft === first ? undefined : ''} onSubmit=${submit}>
     <textarea rows="18" aria-label="Schema" value=${draft} onInput=${typing((text) => { setDraft(text); setFits(null); })} spellcheck="false"></textarea>
     <p class="effect ${fits && !fits.is_compatible ? 'warn' : ''}" role="status">${fits && (fits.is_compatible ? 'The schema is compatible.' : html`The schema is incompatible: <${Text} of=${(fits.messages || []).join(' ')} />`)}</p>
     ${(fits?.warnings ?? []).map((/** @type {string} */ warning) => html`<p class="effect warn" role="alert">Warning: <${Text} of=${warning} />.</p>`)}
     <${Failed} error=${error} />
-    <p class="actions"><button class="main">${fits?.is_compatible ? 'Register it' : 'Check compatibility'}</button><button type="button" onClick=${done}>Cancel</button></p></form>`;
+    <p class="actions"><button class=${fits?.is_compatible ? '' : 'main'}>Check compatibility</button><button name="register" class=${fits?.is_compatible ? 'main' : ''} disabled=${!fits?.is_compatible}>Register it</button><button type="button" onClick=${done}>Cancel</button></p></form>`;
 }
 
 /** @param {{name: string, versions: number[], version?: number, done: () => void, close: () => void}} props without a version, all are deleted */
@@ -75,27 +76,30 @@ function Delete({name, versions, version, done, close}) {
 function Subject({name}) {
   const [version, setVersion] = useState('latest');
   const [compared, setCompared] = useState('');
-  const [drafts, setDrafts] = useState(false);
+  const [drafts, setDrafts] = useState(null);
   const [deleted, setDeleted] = useState(null);
   const path = `${subjectPath(name)}/versions`;
   const versions = useAnswer(path, FOLLOW_MS);
-  const {answer: s, error, again} = useAnswer(`${path}/${version}`, FOLLOW_MS);
+  const {answer: now, error, again} = useAnswer(`${path}/${version}`, FOLLOW_MS);
+  // A draft keeps its base, also if somebody deletes that.
+  const s = drafts || now;
   const other = useAnswer(compared && `${path}/${compared}`);
   const level = useAnswer(`registry/config/${encodeURIComponent(name)}?defaultToGlobal=true`).answer?.compatibilityLevel;
   const crumb = html`<p class="crumb"><a href="#/schemas">Schemas</a></p>`;
-  if (!s || !versions.answer) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} />`;
-  const reload = () => { setDrafts(false); setCompared(''); setVersion('latest'); versions.again(); again(); };
-  const options = (/** @type {number[]} */ numbers) => numbers.map((v) => html`<option value=${v}>${v}</option>`);
-  const others = versions.answer.filter((/** @type {number} */ v) => v !== s.version);
+  const numbers = versions.answer ?? (drafts && []);
+  if (!s || !numbers) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} />`;
+  const reload = () => { setDrafts(null); setCompared(''); setVersion('latest'); versions.again(); again(); };
+  const options = (/** @type {number[]} */ some) => some.map((v) => html`<option value=${v}>${v}</option>`);
+  const others = numbers.filter((/** @type {number} */ v) => v !== s.version);
   return html`<div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>
-      ${!drafts && html`<p class="actions"><button onClick=${() => setDrafts(true)}>Try a new version</button><button onClick=${() => setDeleted({version: s.version})}>Delete version ${s.version}…</button><button onClick=${() => setDeleted({})}>Delete the subject…</button></p>`}</div>
+      ${!drafts && html`<p class="actions"><button onClick=${() => setDrafts(s)}>Try a new version</button><button onClick=${() => setDeleted({version: s.version})}>Delete version ${s.version}…</button><button onClick=${() => setDeleted({})}>Delete the subject…</button></p>`}</div>
     <${Facts} facts=${[['Id', count(s.id)], ['Format', s.schemaType || 'AVRO'], ['Compatibility', level],
-      ['Version', html`<select aria-label="Version" disabled=${drafts} value=${String(s.version)} onChange=${typing((v) => { setVersion(v); setCompared(''); })}>${options(versions.answer)}</select>`],
+      ['Version', html`<select aria-label="Version" disabled=${Boolean(drafts)} value=${String(s.version)} onChange=${typing((v) => { setVersion(v); setCompared(''); })}>${options(numbers)}</select>`],
       ['Compare with', others.length === 0 || drafts ? undefined : html`<select aria-label="Compare with" value=${compared} onChange=${typing(setCompared)}><option value="">none</option>${options(others)}</select>`]]} />
     <${Failed} error=${error || (compared && other.error)} />
-    ${drafts ? html`<${Draft} name=${name} base=${s} versions=${versions.answer} done=${reload} />`
+    ${drafts ? html`<${Draft} name=${name} base=${s} versions=${numbers} done=${reload} />`
       : compared && !other.stale ? html`<${Difference} versions=${[s, other.answer]} />` : html`<pre class="whole" tabindex="0" aria-label="Schema">${visible(textOf(s))}</pre>`}
-    ${deleted && html`<${Delete} name=${name} versions=${versions.answer} version=${deleted.version} done=${reload} close=${() => setDeleted(null)} />`}`;
+    ${deleted && html`<${Delete} name=${name} versions=${numbers} version=${deleted.version} done=${reload} close=${() => setDeleted(null)} />`}`;
 }
 
 /** @param {{subjects: string[], close: () => void}} props */

@@ -1,12 +1,12 @@
 // The settings of a topic, changed after showing what that deletes; emptying and deleting it.
-import {html, useState, useAnswer, useSubmit, Confirm, Dialog, Failed, OnDemand, Text, say} from './ui.js';
-import {request} from './api.js';
-import {bytes, duration, milliseconds, plural, short} from './format.js';
-import {Deletes, ResetDeletes, usePreview} from './preview.js';
+import {html, useState, useAnswer, useSubmit, Dialog, Failed, OnDemand, Text, say} from './ui.js';
+import {isLoggedIn, request} from './api.js';
+import {bytes, duration, inherited, milliseconds, plural, short} from './format.js';
+import {ConfirmDeletion, Deletes, ResetDeletes, usePreview} from './preview.js';
 
 const topicPath = (name, rest = '') => `v1/topics/${encodeURIComponent(name)}${rest}`;
 const MOST = '9223372036854775807';
-const inWords = (s) => s.value === MOST ? 'no limit' : s.kind === 'ms' ? duration(s.value) : s.kind === 'bytes' ? (Number(s.value) < 0 ? 'no limit' : bytes(s.value)) : s.value;
+const inWords = (s) => inherited(s.name, s.value) ?? (s.value === MOST ? 'no limit' : s.kind === 'ms' ? duration(s.value) : s.kind === 'bytes' ? (Number(s.value) < 0 ? 'no limit' : bytes(s.value)) : s.value);
 /** Those that people change most come first. */
 const AREAS = ['Keeping', 'Safety'];
 
@@ -25,12 +25,12 @@ export function Settings({topic, groups, again}) {
       <button class="quiet" aria-label="Change ${s.name}" onClick=${() => setChange(s)}>Change…</button></div>`)}</section>`)}
       <section><h2>Records and topic</h2>
         <div class="setting act"><p>Keeps ${plural(topic.replicationFactor, 'replica')} of each partition.</p><button onClick=${() => setReplicate(true)}>Change the replication factor…</button></div>
-        ${!topic.mirror && !topic.internal && html`<div class="setting act"><p>Doubles the partitions while the topic is in use.</p>
-          <button onClick=${() => setSplit(true)}>Split the topic…</button></div>`}
+        ${!topic.mirror && !topic.internal && html`<div class="setting act">${topic.splitRefusal ? html`<p>The <${Text} of=${topic.splitRefusal} />.</p>`
+          : html`<p>Doubles the partitions while the topic is in use.</p><button onClick=${() => setSplit(true)}>Split the topic…</button>`}</div>`}
         <div class="setting act"><p>Copies its deleted and current records into a new topic.</p><button onClick=${() => setRestore(true)}>Restore deleted records…</button></div>
         ${!topic.mirror && !topic.internal && html`<div class="setting act"><p>Deletes all records. The topic, its settings and its groups stay.</p><button onClick=${() => setRemove('records')}>Empty the topic…</button></div>`}
         ${!topic.internal && html`<div class="setting act"><p>Deletes the topic with its records.</p><button onClick=${() => setRemove('topic')}>Delete the topic…</button></div>`}</section></div>
-    ${remove && html`<${Remove} topic=${topic} groups=${groups} what=${remove} close=${() => setRemove(null)} />`}
+    ${remove && html`<${Remove} topic=${topic} groups=${groups} what=${remove} close=${() => { setRemove(null); if (remove === 'records') again(); }} />`}
     ${restore && html`<${OnDemand} file="restore" topic=${topic.name} close=${() => setRestore(false)} />`}
     ${split && html`<${OnDemand} file="split" topic=${topic.name} close=${() => { setSplit(false); again(); }} />`}
     ${replicate && html`<${Replicate} topic=${topic} close=${() => { setReplicate(false); again(); }} />`}
@@ -61,17 +61,16 @@ function Replicate({topic, close}) {
 
 function Remove({topic, groups, what, close}) {
   const readers = groups.filter((g) => g.memberCount > 0);
-  const run = async () => {
-    await request('DELETE', topicPath(topic.name, what === 'records' ? '/records' : ''));
-    say(what === 'records' ? `${topic.name} is empty.` : `${topic.name} is deleted.`);
-    if (what === 'topic') location.hash = '#/topics';
+  const isEmptied = what === 'records';
+  const done = () => {
+    say(isEmptied ? `The previewed records of ${topic.name} are deleted.` : `${topic.name} is deleted.`);
+    if (!isEmptied) location.hash = '#/topics';
   };
-  const preview = usePreview(topicPath(topic.name, '/deletion-preview'));
-  return html`<${Confirm} title=${what === 'records' ? 'Empty the topic' : 'Delete the topic'} name=${topic.name} label=${`Delete the ${what}`} run=${run} close=${close} isPending=${!preview.deletes && !preview.error}>
-    <${Deletes} of=${preview} />
-    <p>Records that are written until you confirm are deleted too. All can be restored only while the trash or a backup still has them.</p>
+  const show = (preview, evenIfWritten) => html`<${Deletes} of=${{deletes: preview?.topics, warnings: preview?.warnings}} />
+    <p>${isEmptied ? 'Records that are written after this preview stay.' : evenIfWritten ? 'Records that are written after this preview go too.' : 'If records are written after this preview, you are asked again.'} Deleted ones can be restored only while the trash or a backup still has them.</p>
     ${topic.mirror && html`<p>Its link copies it again, unless the link is paused or the source no longer has it.</p>`}
-    <p>${readers.length ? html`${plural(readers.length, 'group reads', 'groups read')} it now: ${readers.map((g, i) => html`${i > 0 && ', '}<${Text} of=${g.name} />`)}.` : 'No group reads it now.'} ${topic.recordsInPerSecond >= 1 && `${short(topic.recordsInPerSecond)} records per second are written to it.`}</p><//>`;
+    <p>${readers.length ? html`${plural(readers.length, 'group reads', 'groups read')} it now: ${readers.map((g, i) => html`${i > 0 && ', '}<${Text} of=${g.name} />`)}.` : `No group${isLoggedIn() ? ' that you may see' : ''} reads it now.`} ${topic.recordsInPerSecond >= 1 && `${short(topic.recordsInPerSecond)} records per second are written to it.`}</p>`;
+  return html`<${ConfirmDeletion} action=${isEmptied ? 'DELETE_RECORDS' : 'DELETE_TOPIC'} name=${topic.name} title=${isEmptied ? 'Empty the topic' : 'Delete the topic'} label=${`Delete the ${what}`} show=${show} done=${done} close=${close} />`;
 }
 
 function Change({topic, setting, close}) {
@@ -79,12 +78,12 @@ function Change({topic, setting, close}) {
   const value = setting.kind === 'ms' ? milliseconds(typed) : typed;
   const isEmpty = value.trim() === '';
   const effect = usePreview(value === setting.value || isEmpty ? null : topicPath(topic.name), {[setting.name]: value});
-  const save = async (next) => {
-    await request('PATCH', topicPath(topic.name), {settings: {[setting.name]: next}});
+  const reset = usePreview(setting.isDefault ? null : topicPath(topic.name), {[setting.name]: null});
+  const {submit, error} = useSubmit(async ({submitter}) => {
+    await request('PATCH', topicPath(topic.name), {settings: {[setting.name]: submitter?.name === 'unset' ? null : value}});
     say(`${setting.name} is changed.`);
     close();
-  };
-  const {submit, error, setError} = useSubmit(() => save(value));
+  });
   const gone = effect.deletes?.length > 0;
   const unit = {ms: ', in milliseconds or like 6 h', bytes: ', in bytes'}[setting.kind] || '';
   return html`<${Dialog} title=${setting.name} close=${close}><form class="stack" onSubmit=${submit}>
@@ -93,7 +92,7 @@ function Change({topic, setting, close}) {
       ${setting.choices ? html`<select value=${value} onChange=${(e) => look(e.target.value)}>${setting.choices.map((c) => html`<option value=${c}>${c}</option>`)}</select>`
         : html`<input value=${typed} aria-invalid=${!!effect.error} onInput=${(e) => look(e.target.value)} autofocus spellcheck="false" />`}<small>${isEmpty ? 'Enter a value, or reset the setting to its default.' : effect.error ? ' ' : inWords({...setting, value})}</small></label>
     <${Deletes} of=${effect} />
-    ${!setting.isDefault && html`<${ResetDeletes} path=${topicPath(topic.name)} name=${setting.name} />`}
+    <${ResetDeletes} of=${reset} />
     <${Failed} error=${error} />
-    <p class="actions"><button class="main ${gone ? 'danger' : ''}" disabled=${!effect.deletes}>${gone ? 'Change, and delete' : 'Change'}</button>${!setting.isDefault && html`<button type="button" onClick=${() => save(null).catch(setError)}>Reset to default</button>`}</p></form><//>`;
+    <p class="actions"><button class="main ${gone ? 'danger' : ''}" disabled=${!effect.deletes}>${gone ? 'Change, and delete' : 'Change'}</button>${!setting.isDefault && html`<button name="unset" disabled=${!reset.deletes}>Reset to default</button>`}</p></form><//>`;
 }

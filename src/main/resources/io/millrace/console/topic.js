@@ -1,7 +1,7 @@
 // One topic: its figures, its partitions, and the tabs that have files of their own.
 import {html, useRef, useState, useAnswer, useFirst, useLinked, Awaited, Copy, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, isForbidden, linkAddress, topicAddress} from './ui.js';
 import {kept, recordCount, useGroups, useTopics} from './answers.js';
-import {socketUrl} from './api.js';
+import {isLoggedIn, socketUrl} from './api.js';
 import {Chart} from './chart.js';
 import {useErasures} from './erasures.js';
 import {bytes, count, duration, plural, short} from './format.js';
@@ -23,20 +23,26 @@ export default function Topic({name, tab = 'records', query, turn}) {
   const groups = useGroups().answer?.groups.filter((g) => g.topics?.includes(name));
   const [like, setLike] = useState(null);
   const [erasing, setErasing] = useState(null);
+  const [restores, setRestores] = useState(false);
   const erasures = useErasures(name, Boolean(t?.erasable));
   const hasList = Boolean(t) && ['records', 'rows', 'timeline'].includes(tab);
   // A list that is loaded asks for nothing more, so this read of nothing finds whether the user may still see it.
   const {error: unread} = useAnswer(hasList && `v1/topics/${encodeURIComponent(name)}/records?partition=0&offset=latest&max=1`, 5000);
   const isReady = erasures.isReady && !isForbidden(unread);
   const crumb = html`<p class="crumb"><a href="#/topics">Topics</a></p>`;
-  if (!t) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} again=${again}>${error?.status === 404 && html`<${Near} name=${name} />`}<//>`;
+  // The dialog stays with its report when the topic is back.
+  const restore = restores && html`<${OnDemand} key="restore" file="restore" deleted=${name} close=${() => { setRestores(false); again(); }} />`;
+  if (!t || restores) {
+    return html`<${Awaited} title=${name} crumb=${crumb} error=${error || restores} /><${Failed} error=${error} again=${again}>${error?.status === 404 && html`<${Near} name=${name} />
+      <p>If it was deleted, the trash or a backup may still have it. <button onClick=${() => setRestores(true)}>Restore it…</button></p>`}<//>${restore}`;
+  }
   const isErased = (r) => erasures.isErased(r) || BigInt(r.offset) < BigInt(t.partitions[r.partition]?.startOffset ?? 0);
   const list = {key: `${turn} ${erasures.reloads} ${t.topicId}`, topic: t, isErased, erase: t.erasable && !t.mirror && setErasing};
   const isPresence = t.settings?.['presence.enable']?.value === 'true';
   const isWritable = !t.mirror && !isPresence && !t.internal;
   const url = socketUrl(`v1/topics/${encodeURIComponent(name)}`);
   const replicas = t.replicationFactor;
-  const tabs = [['records', 'Records', ''], ...(t.keyIndex ? [['rows', 'Rows', '/rows']] : []), ['partitions', 'Partitions', '/partitions'], ...(groups ? [['groups', `Groups ${groups.length}`, '/groups']] : []), ...(t.settings ? [['settings', 'Settings', '/settings']] : [])];
+  const tabs = [['records', 'Records', ''], ...(t.keyIndex ? [['rows', 'Rows', '/rows']] : []), ['partitions', 'Partitions', '/partitions'], ...(groups ? [['groups', groups.length > 0 || !isLoggedIn() ? `Groups ${groups.length}` : 'Groups', '/groups']] : []), ...(t.settings ? [['settings', 'Settings', '/settings']] : [])];
   return html`
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${t.mirror && html`<p class="soft">A read-only mirror of <${Text} of=${t.mirror.sourceTopic} />${t.mirror.source && html` at <${Text} of=${t.mirror.source} />`}, by the link <a href=${linkAddress(t.mirror.link)}><${Text} of=${t.mirror.link} /></a>: <${Warn} when=${t.mirror.state !== 'copying'}>${t.mirror.state}<//>.</p>`}
       ${isPresence && html`<p class="soft">A presence topic. Only the broker writes to it, as clients enter and leave rooms.</p>`}
@@ -49,7 +55,7 @@ export default function Topic({name, tab = 'records', query, turn}) {
     ${tab === 'rows' && isReady && html`<${Rows} ...${list} query=${query} />`}
     ${tab === 'timeline' && isReady && html`<${Timeline} ...${list} keyBase64=${query.get('key') ?? ''} />`}
     ${tab === 'partitions' && html`<${Partitions} topic=${t} query=${query} again=${again} />`}
-    ${tab === 'groups' && groups && (groups.length ? html`<${GroupTable} groups=${groups} />` : html`<p class="empty">No group reads this topic.</p>`)}
+    ${tab === 'groups' && groups && (groups.length ? html`<${GroupTable} groups=${groups} />` : html`<p class="empty">No group${isLoggedIn() && ' that you may see'} reads this topic.</p>`)}
     ${tab === 'settings' && t.settings && html`<${Settings} topic=${t} groups=${groups || []} again=${again} />`}
     ${erasing && html`<${OnDemand} file="erase" topic=${name} ...${erasing} close=${() => setErasing(null)} />`}
     ${like && !(like.id && isForbidden(unread)) && html`<${OnDemand} file="write" name=${name} partitions=${t.partitionCount} like=${like} close=${() => setLike(null)} />`}`;

@@ -1,6 +1,7 @@
 // All topics: the server finds and sorts them.
 import {html, useEffect, useState, useSteady, Awaited, Failed, Missing, More, OnDemand, Table, TopicLink, Warn} from './ui.js';
 import {kept, recordCount, useTopics} from './answers.js';
+import {isLoggedIn} from './api.js';
 import {CreateTopic} from './create.js';
 import {bytes, count, plural, short} from './format.js';
 
@@ -31,7 +32,7 @@ export default function Topics({query}) {
       <label class="check"><input type="checkbox" checked=${internal} onChange=${(e) => setInternal(e.target.checked)} />Show internal topics</label>
       <span class="found" role="status">${answer ? plural(answer.count, 'topic') : ' '}</span></div>
     <${Failed} error=${error} /><${Missing} nodes=${answer?.missing} />
-    ${answer?.count === 0 ? html`<p class="empty">${search ? html`No topic has “${search}” in its name. <button onClick=${() => setSearch('')}>Show all</button>` : html`There is no topic yet. You can also create one with <code>millrace topic create NAME</code>.`}</p>` : answer && html`
+    ${answer?.count === 0 ? html`<p class="empty">${search ? html`No topic has “${search}” in its name. <button onClick=${() => setSearch('')}>Show all</button>` : html`There is no topic ${isLoggedIn() ? 'that you may see' : 'yet'}. You can also create one with <code>millrace topic create NAME</code>.`}</p>` : answer && html`
     <${Table} rows=${rows} columns=${COLUMNS} sort=${sort} set=${(value) => { setSort(value); setLimit(100); }} />
     ${answer.count > answer.topics.length && html`<${More} label="Show 200 more" more=${() => setLimit(limit + 200)}>${answer.topics.length} of ${count(answer.count)} shown.<//>`}`}
     ${restore && html`<${OnDemand} file="restore" close=${() => setRestore(false)} />`}

@@ -11,11 +11,16 @@ export const html = htm.bind(h);
 export {render, useEffect, useRef, useState};
 
 const RETRY_MS = 2000;
+/** The wait that one notices. */
+const LATE_MS = 1500;
 /** How often a page asks again, so that it follows changes and the end of a permission. */
 export const FOLLOW_MS = 5000;
 
 /** @type {(error?: {status?: number, name?: string}) => boolean} */
 export const isForbidden = (error) => error?.status === 401 || /AUTHORIZATION_FAILED|^403/.test(error?.name ?? '');
+
+/** @type {(error?: {name?: string}) => boolean} */
+export const isOutdated = (error) => error?.name === 'PREVIEW_OUTDATED';
 
 const get = (url) => request('GET', url);
 
@@ -49,13 +54,20 @@ export function useAnswer(url, everyMs = 0, ask = get) {
   return {...state, stale: state.url !== url, again};
 }
 
+/** A sentence of the server begins with a capital only if its first word is no name. */
+const capitalized = (text = '') => text.replace(/^(an?|the|there|this|that|it|no|not|nothing|only|some|expected|topic|partition|offset|group|queue|node|broker|user|link)(?= )/, (word) => word[0].toUpperCase() + word.slice(1));
+
+/** The state of a form whose answer takes long, in the place of its error. */
+const WAITING = {isWaiting: true};
+
 /** The server's sentence about what went wrong. */
 export function Failed({error, again, children}) {
   const box = useRef();
   useEffect(() => { if (error?.isOfAction) box.current.scrollIntoView({block: 'nearest'}); }, [error]);
   if (!error) return null;
+  if (error.isWaiting) return html`<p class="soft" role="status">Waiting for the cluster to answer.</p>`;
   return html`<div class="failed" role="alert" ref=${box}>
-    <p><strong>${error.message}</strong>${error.retriable ? ' Retrying every 2 s.' : ''}</p>
+    <p><strong>${capitalized(error.message)}</strong>${error.retriable ? ' Retrying every 2 s.' : ''}</p>
     ${/AUTHORIZATION_FAILED|^403/.test(error.name) && html`<p>You do not have permission for this. An administrator can grant it under Users.</p>`}
     ${children}
     <p class="soft">${error.status ? `${error.status} ` : ''}${error.name}${again && !error.retriable && html` <button onClick=${again}>Retry</button>`}</p>
@@ -85,7 +97,7 @@ export const GroupLink = ({name}) => html`<a href=${groupAddress(name)}><${Text}
 /** Whether a page has waited for its answers longer than one notices. */
 export function useLate() {
   const [isLate, setLate] = useState(false);
-  useEffect(() => later(() => setLate(true), 1500), []);
+  useEffect(() => later(() => setLate(true), LATE_MS), []);
   return isLate;
 }
 
@@ -147,7 +159,32 @@ export function sayFailed(error) {
   render(shown, document.getElementById('failure'));
 }
 
-/** A modal dialog. A click beside it closes it only while nothing was typed. */
+/** Whether the page has typed input that is not sent yet. Its element has the attribute `data-draft`. */
+export const hasDraft = () => Boolean(document.querySelector('[data-draft]'));
+
+/** Whether a draft may go: there is none, or the user agrees. */
+export const mayDiscard = () => !hasDraft() || confirm('Discard what you have typed?');
+
+/** The fields whose text is worth a question: not a search, a log-in or the name that confirms. */
+const DRAFT_FIELDS = 'textarea, input:not([type=search], [type=checkbox], [type=radio], .confirms, #login *)';
+
+/**
+ * Drops the second click of a double click if the first has put another control under the pointer.
+ */
+export function guardDoubleClicks() {
+  let first;
+  window.addEventListener('click', (e) => {
+    const control = e.target.closest('button, a, label, summary');
+    const now = {control, text: control?.textContent};
+    // Keys, scripts and the click that a label passes on are not counted.
+    if (e.detail === 1 && !e.target.matches('label input')) first = now;
+    if (e.detail < 2 || !control || (control === first?.control && now.text === first.text) || e.target.matches('input, textarea, select')) return;
+    e.preventDefault();
+    e.stopPropagation();
+  }, true);
+}
+
+/** A modal dialog. A click beside it closes it only while nothing was entered, and Esc asks before it takes typed text. */
 export function Dialog({title, close, children, wide}) {
   const box = useRef();
   const hasInput = useRef(false);
@@ -156,8 +193,18 @@ export function Dialog({title, close, children, wide}) {
     box.current.showModal();
     return () => opener?.isConnected && opener.focus();
   }, []);
-  return html`<dialog ref=${box} class=${wide ? 'wide' : ''} aria-labelledby="dialog-title" onClose=${close}
-      onInput=${() => { hasInput.current = true; }} onMouseDown=${(e) => e.target === box.current && !hasInput.current && box.current.close()}>
+  const entered = (e) => {
+    hasInput.current = true;
+    if (e.target.matches(DRAFT_FIELDS)) box.current.dataset.draft = '';
+  };
+  // Browsers let a page refuse "cancel" only once, so the key is taken before it.
+  const cancel = (e) => {
+    if (!('draft' in box.current.dataset)) return;
+    e.preventDefault();
+    if (mayDiscard()) box.current.close();
+  };
+  return html`<dialog ref=${box} class=${wide ? 'wide' : ''} aria-labelledby="dialog-title" onClose=${close} onInput=${entered} onCancel=${cancel}
+      onKeyDown=${(e) => e.key === 'Escape' && !e.isComposing && cancel(e)} onMouseDown=${(e) => e.target === box.current && e.detail < 2 && !hasInput.current && box.current.close()}>
     <div class="sheet">
       <header><h2 id="dialog-title">${title}</h2><button class="quiet" onClick=${() => box.current.close()} aria-label="Close">✕</button></header>
       ${children}
@@ -184,13 +231,17 @@ export function useSubmit(run) {
     event.preventDefault();
     if (busy.current) return;
     busy.current = true;
+    const dialog = event.target.closest('dialog');
+    const timer = setTimeout(() => show(WAITING), LATE_MS);
     try {
-      await run();
+      await run(event);
+      dialog?.removeAttribute('data-draft');
       setError(null);
     } catch (problem) {
       if (isShown.current) setError(problem);
       else sayFailed(problem);
     }
+    clearTimeout(timer);
     busy.current = false;
   };
   return {submit, error, setError};
@@ -210,19 +261,31 @@ export function usePlan(question, ask, run, essence) {
     if (!plan) return;
     if (essence && JSON.stringify(essence(await ask())) !== JSON.stringify(essence(plan))) {
       again();
-      throw new Error('The preview has changed, so nothing was done. Check it, and confirm again.');
+      throw Object.assign(new Error('The preview has changed, so nothing was done. Check it, and confirm again.'), {name: 'PREVIEW_OUTDATED'});
     }
-    await run(plan);
+    await run(plan).catch((problem) => {
+      if (isOutdated(problem)) again();
+      throw problem;
+    });
   });
   return {plan, submit, error: error || (question ? refusal : null)};
 }
 
-/** Asks before something that does not come back: what it does, and the name typed. It waits for a preview that `isPending`. */
-export function Confirm({title, children, name, label, run, close, staysOpen, isPending = false}) {
+/**
+ * Asks before something that does not come back: what it does, and the name typed. It waits for a preview that `isPending`, and asks for
+ * the name again if the preview was outdated.
+ */
+export function Confirm({title, children, name, label, run, close, staysOpen, isPending = false, onTyping = () => {}}) {
   const [typed, setTyped] = useState('');
-  const {submit, error} = useSubmit(async () => { await run(); if (!staysOpen) close(); });
+  const {submit, error} = useSubmit(async () => {
+    await run().catch((problem) => {
+      if (isOutdated(problem)) setTyped('');
+      throw problem;
+    });
+    if (!staysOpen) close();
+  });
   return html`<${Dialog} title=${title} close=${close}><form class="stack" onSubmit=${submit}>${children}
-    <label><span>To confirm, type <${Text} of=${name} /></span><input value=${typed} onInput=${(e) => setTyped(e.target.value)} autofocus autocomplete="off" spellcheck="false" /></label>
+    <label><span>To confirm, type <${Text} of=${name} /></span><input class="confirms" value=${typed} onInput=${(e) => { setTyped(e.target.value); onTyping(); }} autofocus autocomplete="off" spellcheck="false" /></label>
     <${Failed} error=${error} />
     <p class="actions"><button class="main danger" disabled=${typed !== name || isPending}>${label}</button></p></form><//>`;
 }
@@ -295,11 +358,12 @@ function remedies({id = '', subject = '', record: r, todo = '', command = ''}) {
 }
 
 /** Why something is so: the cause, what shows it, and what to do. */
-export function Why({problem}) {
+export function Why({problem, withText = false}) {
   const links = remedies(problem).filter(([, href]) => href !== location.hash);
   // Relative, because a proxy may serve the console below a path.
   if (problem.manual) links.push(['Read the manual', `.${problem.manual}`]);
   return html`<div class="why">
+    ${withText && problem.text !== problem.cause && html`<p><strong><${Text} of=${problem.text} /></strong></p>`}
     <p><${Text} of=${problem.cause} /></p>
     ${problem.evidence?.length > 0 && html`<dl>${problem.evidence.map(([what, value]) => html`<div><dt><${Text} of=${what} /></dt><dd><${Text} of=${value} /></dd></div>`)}</dl>`}
     ${problem.todo && html`<p><strong>What to do.</strong> <${Text} of=${problem.todo} /></p>`}

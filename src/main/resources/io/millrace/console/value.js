@@ -28,7 +28,7 @@ function isJson(text) {
 
 const fromBase64 = (text) => Uint8Array.from(atob(text), (c) => c.charCodeAt(0));
 /** @param {Uint8Array} bytes */
-export const toBase64 = (bytes) => btoa(String.fromCharCode(...bytes));
+export const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 
 /** The key or value of a record: its kind (null, text or bytes), its size, its beginning on one line, and the whole. */
 export function decode(record, part = 'value') {
@@ -69,7 +69,7 @@ export function toRow(received, partition) {
   return {
     ...record, kind, line,
     keyLine: key.kind === 'null' ? null : key.line,
-    size: record.valueBytes ?? size,
+    size: record.storedBytes ?? record.valueBytes ?? size,
     isCut: size * (kind === 'bytes' ? 4 / 3 : 1) > CUT || isCut(record),
     value: record.value?.slice(0, CUT) ?? record.value,
     valueBase64: record.valueBase64?.slice(0, CUT),
@@ -151,15 +151,41 @@ export function hex(bytes, limit = 4096) {
   return lines.join('\n') + (bytes.length > limit ? `\n${bytes.length - limit} bytes more` : '');
 }
 
+/** @type {(record: Record<string, any>, name: string) => string | string[]} */
+const member = (record, name) => record[name] === undefined ? [] : `"${name}":${JSON.stringify(record[name])}`;
+const OF_SCHEMA = ['keySchemaId', 'schemaId', 'keyMessageType', 'messageType', 'keyUnknownFields', 'unknownFields'];
+
 /**
  * A record as JSON on one line. What a schema has decoded is JSON beside the schema's id; the rest is as `POST .../records` takes it again.
  * @param {Record<string, any>} record
- * @param {boolean} [isSaved] for a file: with its offset and why it was not decoded, and a text stays a text even if it is JSON
  */
-export function asJson(record, isSaved) {
-  const json = (name) => record[name] === undefined ? [] : `"${name}":${JSON.stringify(record[name])}`;
+export function asJson(record) {
+  const json = (name) => member(record, name);
   const part = (name, isJson) => isJson ? `"${name}Json":${record[name]}` : [json(name), json(`${name}Base64`)];
-  const isBare = !isSaved && decode(record).json && /^\S.*\S$/.test(record.value);
-  return `{${[json('partition'), isSaved ? json('offset') : [], json('timestampMs'), part('key', record.isKeyDecoded), part('value', record.isValueDecoded || isBare),
-    ['headers', 'keySchemaId', 'schemaId', 'keyMessageType', 'messageType', 'keyUnknownFields', 'unknownFields', ...isSaved ? ['keySchemaError', 'schemaError'] : []].map(json)].flat(2).join(',')}}`;
+  const isBare = decode(record).json && /^\S.*\S$/.test(record.value);
+  return `{${[json('partition'), json('timestampMs'), part('key', record.isKeyDecoded), part('value', record.isValueDecoded || isBare), ['headers', ...OF_SCHEMA].map(json)].flat(2).join(',')}}`;
+}
+
+/**
+ * A record as a line that `millrace produce --input records` writes again.
+ * @param {Record<string, any>} stored
+ * @param {Record<string, any>} shown the same record by its schemas, whose JSON is added
+ */
+export function asSaved(stored, shown) {
+  const decoded = [shown.isKeyDecoded ? `"keyJson":${shown.key}` : [], shown.isValueDecoded ? `"valueJson":${shown.value}` : []];
+  return `{${[['partition', 'offset', 'timestampMs', 'key', 'keyBase64', 'value', 'valueBase64', 'headers'].map((name) => member(stored, name)), decoded,
+    [...OF_SCHEMA, 'keySchemaError', 'schemaError'].map((name) => member(shown, name))].flat(2).join(',')}}`;
+}
+
+/**
+ * A record whose key and value are Base64 if they have control characters, even if they are UTF-8 by chance.
+ * @param {Record<string, any>} record
+ */
+export function withBinary(record) {
+  const next = {...record};
+  for (const part of ['key', 'value'].filter((each) => /[\u0000-\u0008\u000b\u000c\u000e-\u001f]/.test(record[each] ?? ''))) {
+    next[`${part}Base64`] = toBase64(decode(record, part).bytes);
+    delete next[part];
+  }
+  return next;
 }

@@ -20,7 +20,7 @@ export default function WhyPage({query}) {
     <form class="bar" onSubmit=${(e) => { e.preventDefault(); ask(); }}>
       <label class="grow"><span>Ask about</span><input type="search" list="subjects" placeholder="group delay-forecast" value=${text} onInput=${(e) => setText(e.target.value)} /></label>
       <datalist id="subjects">${problems.answer?.problems.map((p) => html`<option value=${p.subject} />`)}</datalist><button class="main">Why?</button></form>
-    <div class="reply" aria-live="polite">${about.trim() && html`<h2><${Text} of=${about} /></h2><${Failed} error=${error} />${!stale && html`<${Why} problem=${answer} />`}`}</div>
+    <div class="reply" aria-live="polite">${about.trim() && html`<h2><${Text} of=${about} /></h2><${Failed} error=${error} />${!stale && html`<${Why} problem=${answer} withText />`}`}</div>
     <div class="pair"><section><h2>Current problems</h2><${Failed} error=${problems.error} />${problems.answer?.problems.length ? html`<${Problems} problems=${problems.answer.problems} />` : problems.answer && html`<p>Nothing needs attention.</p>`}</section>
       <${Events} title="Recent events" /></div>`;
 }

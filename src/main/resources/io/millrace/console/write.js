@@ -2,7 +2,7 @@
 import {html, useRef, useState, Dialog, Failed, Text, say, useAnswer, useSubmit} from './ui.js';
 import {request} from './api.js';
 import {count} from './format.js';
-import {decode, indented, visible} from './value.js';
+import {decode, indented, toBase64, visible} from './value.js';
 import {readOne} from './search.js';
 
 /** @typedef {Record<string, any>} Json */
@@ -20,15 +20,28 @@ const FORMS = {text: 'text', schema: 'JSON by its schema', base64: 'bytes in Bas
 const ID_HEADER = 'millrace.message.id';
 const NEW = {stored: {key: null, value: '', headers: []}, shown: {}};
 
-/** @param {Uint8Array} bytes */
-const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
-
 /**
  * Whether the server can write an edited value as it was stored: the schema's id first, its first message, no unknown field.
  * @param {Json} shown the record, decoded
  */
 const isEncodable = (shown) => shown.isValueDecoded && !shown.messageType && !shown.unknownFields
   && !shown.headers.some((/** @type {Json} */ header) => header.name === '__value_schema_id');
+
+/** @type {(shown: Json) => string} */
+const ownSchema = (shown) => isEncodable(shown) ? String(shown.schemaId) : '';
+
+/**
+ * The choice among the versions of the topic's schema, if there is one.
+ * @param {{name: string, own: string, schemaId: string, set: (id: string) => void}} props
+ */
+function VersionChoice({name, own, schemaId, set}) {
+  const {answer = []} = useAnswer(`registry/schemas?subjectPrefix=${encodeURIComponent(name)}-value`);
+  /** @type {Json[]} */
+  const versions = answer.filter((/** @type {Json} */ each) => each.subject === `${name}-value`);
+  const isListed = versions.some(({id}) => String(id) === own);
+  return versions.length > (own && !isListed ? 0 : 1) && html`<label><span>Schema version</span><select name="schemaId" value=${schemaId} onChange=${(/** @type {any} */ e) => set(e.target.value)}>
+    ${!isListed && html`<option value=${own}>${own ? `that of the record, id ${own}` : 'the latest that fits'}</option>`}${versions.map(({id, version}) => html`<option value=${id}>${version}</option>`)}</select></label>`;
+}
 
 /**
  * @param {Json} stored the record as it is stored
@@ -78,8 +91,10 @@ function headerOf(line) {
 /**
  * @param {Part} value
  * @param {Json} shown
+ * @param {string} schemaId the chosen one; empty for the latest
  */
-function aboutValue(value, shown) {
+function aboutValue(value, shown, schemaId) {
+  if (value.as === 'schema' && schemaId !== ownSchema(shown)) return `Checked and encoded with ${schemaId ? `schema id ${schemaId}` : 'the latest schema of the topic'}.`;
   if (shown.offset && isUnchanged(value)) {
     return shown.schemaId && !isEncodable(shown) ? 'Written as it is stored. The console cannot encode an edited value of this kind.' : 'Written as it is stored.';
   }
@@ -122,16 +137,17 @@ function WriteForm({name, partitions, stored, shown, hasSchema, hasKeySchema, cl
   const [dropped, setDropped] = useState(all.filter((header) => header.name === 'traceparent'));
   const [partition, setPartition] = useState('');
   const [deletes, setDeletes] = useState(stored.value === null);
+  const [schemaId, setSchemaId] = useState(ownSchema(shown));
   const idOf = useWriteIds();
   const {submit, error} = useSubmit(async () => {
     const kept = all.filter((header) => !dropped.includes(header));
     const typed = lines.split('\n').filter((/** @type {string} */ line) => line.trim()).map(headerOf);
     const headers = lines === firstLines ? kept : [...typed, ...kept.filter((header) => !isLine(header))];
     const isEdited = (/** @type {Part} */ part) => part.as === 'schema' && !isUnchanged(part);
-    const encodes = (key.text !== '' && isEdited(key)) || (!deletes && isEdited(value));
+    const encodes = (key.text !== '' && isEdited(key)) || (!deletes && (isEdited(value) || (value.as === 'schema' && schemaId !== ownSchema(shown))));
     // A write that encodes one part encodes the other too.
     const given = (/** @type {'key' | 'value'} */ which, /** @type {Part} */ part) => encodes && part.as === 'schema' ? {[which]: part.text} : member(stored, which, part);
-    const query = encodes ? `?${isEncodable(shown) ? `schemaId=${shown.schemaId}` : 'encode=schema'}` : '';
+    const query = encodes ? `?${schemaId ? `schemaId=${schemaId}` : 'encode=schema'}` : '';
     const record = {...(key.text ? given('key', key) : member(stored, 'key', key)), ...(deletes ? {value: null} : given('value', value)), headers, ...(partition && {partition: Number(partition)})};
     const {results: [result]} = await request('POST', `v1/topics/${encodeURIComponent(name)}/records${query}`, record, {idempotencyKey: idOf(query + JSON.stringify(record))});
     window.dispatchEvent(new Event('written'));
@@ -145,7 +161,8 @@ function WriteForm({name, partitions, stored, shown, hasSchema, hasKeySchema, cl
       <${FormChoice} label="Key is" part=${key} set=${setKey} offered=${Object.keys(FORMS).filter((as) => as !== 'schema' || shown.isKeyDecoded || hasKeySchema)} /></div>
     <div class="two"><label><span>Partition</span><select value=${partition} onChange=${typing(setPartition)}><option value="">by its key</option>${Array.from({length: partitions}, (_, p) => html`<option value=${p}>${p}</option>`)}</select></label>
       <${FormChoice} label="Value is" part=${value} set=${setValue} offered=${Object.keys(FORMS).filter((as) => as !== 'schema' || !shown.schemaId || isEncodable(shown))} /></div>
-    <label><span>Value</span><textarea rows="7" value=${value.text} disabled=${deletes} onInput=${typing((text) => setValue({...value, text}))} spellcheck="false"></textarea><small>${deletes ? 'A tombstone: compacted topics and tables delete this key.' : aboutValue(value, shown)}</small></label>
+    <label><span>Value</span><textarea rows="7" value=${value.text} disabled=${deletes} onInput=${typing((text) => setValue({...value, text}))} spellcheck="false"></textarea><small>${deletes ? 'A tombstone: compacted topics and tables delete this key.' : aboutValue(value, shown, schemaId)}</small></label>
+    ${value.as === 'schema' && !deletes && html`<${VersionChoice} name=${name} own=${ownSchema(shown)} schemaId=${schemaId} set=${setSchemaId} />`}
     <label class="check"><input type="checkbox" checked=${deletes} onChange=${() => setDeletes(!deletes)} />No value, to delete the key</label>
     <label><span>Headers, one per line</span><textarea rows="2" value=${lines} placeholder="source: console" onInput=${typing(setLines)} spellcheck="false"></textarea></label>
     ${all.filter((header) => !isLine(header)).map((header) => html`<label class="check"><input type="checkbox" checked=${!dropped.includes(header)} onChange=${() => toggle(header)} /><div>Keep the header <code><${Text} of=${header.name} /></code> as it is stored</div></label>`)}

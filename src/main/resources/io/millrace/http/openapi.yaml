@@ -1112,6 +1112,7 @@ paths:
                   state: {type: string}
                   memberCount: {type: integer}
                   settings: {type: object, additionalProperties: {type: string}}
+                  incomplete: {type: boolean, description: 'Present if it reads topics that the client may not describe. The totals leave those out, and are unknown in place of 0.'}
                   lag: {$ref: '#/components/schemas/LongOrNull'}
                   waiting: {$ref: '#/components/schemas/LongOrNull'}
                   withheld: {$ref: '#/components/schemas/LongOrNull'}
@@ -1471,6 +1472,7 @@ paths:
                   groups: {type: array, items: {type: string}}
                   superUser: {type: boolean}
                   mayDescribeCluster: {type: boolean, description: Whether the client has DESCRIBE on the cluster.}
+                  mayDescribeSettings: {type: boolean, description: Whether the client has DESCRIBE_CONFIGS on the cluster.}
                   ticket: {type: boolean}
                   expiresInMs: {$ref: '#/components/schemas/Long', description: 0 for never.}
         default: {$ref: '#/components/responses/Failure'}
@@ -2432,6 +2434,7 @@ components:
         behindTransaction:
           $ref: '#/components/schemas/Long'
           description: The records blocked by an open transaction, which are not in the lag.
+        incomplete: {type: boolean, description: 'Present if it reads topics that the client may not describe. The totals leave those out, and are unknown in place of 0.'}
         withoutPosition:
           $ref: '#/components/schemas/Long'
           description: The records in partitions without a committed offset, which are not in the lag. Left out if there are none.
@@ -2557,6 +2560,7 @@ components:
         state: {type: string}
         memberCount: {type: integer}
         topics: {type: array, items: {type: string}}
+        incomplete: {type: boolean, description: 'Present if it reads topics that the client may not describe. The totals leave those out, and are unknown in place of 0.'}
         lag: {$ref: '#/components/schemas/Long'}
         behindMs: {$ref: '#/components/schemas/LongOrNull'}
         behindTransaction:
@@ -2814,6 +2818,7 @@ components:
         valueJson: {description: The value as its schema decodes it.}
         headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
         schemaId: {type: integer}
+        storedBytes: {type: integer, description: The length of a decoded value in the log.}
         messageType: {type: string, description: 'The Protobuf message, unless it is the first of its schema.'}
         unknownFields:
           type: object
@@ -2904,6 +2909,7 @@ components:
         retentionMs: {$ref: '#/components/schemas/Long'}
         compact: {type: boolean}
         keyIndex: {type: boolean, description: The setting key.index.enable.}
+        splitRefusal: {type: string, description: Why the topic cannot be split. Only in its description.}
         keyHistory: {type: boolean, description: The setting key.history.enable.}
         erasable: {type: boolean, description: The setting erasure.enable.}
         partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}, description: Not in lists.}

@@ -76,7 +76,7 @@ class DeletionGuardsIT {
     "topic delete-records plain --before 4, would delete from plain: about 4 records",
     "topic alter plain --config retention.ms=0, would delete from plain: about 10 records",
     "topic alter plain --config retention.bytes=0, would delete from plain: about 10 records",
-    "topic alter plain --config retention.bytes=0, '0 of these records now, and 10 later'",
+    "topic alter plain --config retention.bytes=0, 'the next retention check, and 10 later'",
     "topic alter plain --config retention.ms=3600000, would delete no records now",
     "topic alter plain --config cleanup.policy=compact, by compaction",
     "config set topic.defaults.retention.ms=0, would delete from plain: about 10 records",

@@ -355,7 +355,7 @@ class ConsoleIT {
     // then
     unused = page.await(row + ".includes('6 h set for the cluster')");
     unused = page.eval(open + ".click()");
-    unused = page.await("document.querySelector('dialog .actions [type=button]').click() ?? true");
+    unused = page.await("document.querySelector('dialog [name=unset]:enabled').click() ?? true");
     unused = page.await(row + ".includes('7 days default')");
     assertThat(page.errors()).isEmpty();
   }

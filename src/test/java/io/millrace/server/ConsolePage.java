@@ -68,6 +68,13 @@ record ConsolePage(BrowserPage page) {
     return (String) page.await("document.querySelector(" + Json.encode(selector) + ").textContent");
   }
 
+  /** Presses the keys of a text in a field, behind what it has. */
+  void type(String selector, String text) {
+    var unused =
+        page.await("(document.querySelector(%s).focus(), true)".formatted(Json.encode(selector)));
+    page.press(text.split(""));
+  }
+
   /** Types the word that a dialog asks for, and clicks its button. */
   void confirm(String typed, String button) {
     fill("dialog input", typed);

@@ -13,6 +13,7 @@ import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -247,7 +248,8 @@ class ConsoleTasksIT {
     // then
     List<JsonObject> records = stored("users", "?decode=schema");
     assertThat(records.get(1))
-        .isEqualTo(records.get(0).put("valueJson", JsonObject.of("name", "Bo")));
+        .isEqualTo(
+            records.get(0).put("valueJson", JsonObject.of("name", "Bo")).put("storedBytes", 8));
   }
 
   @Test
@@ -479,7 +481,10 @@ class ConsoleTasksIT {
     var unused = page.eval("document.querySelector('dialog [type=checkbox]').click()");
     JsonObject first =
         new JsonObject(download("saved.jsonl", 0, "9").lines().findFirst().orElseThrow());
-    assertThat(first.getMap()).containsAllEntriesOf(stored("saved", "").get(0).getMap());
+    assertThat(
+            new String(
+                Base64.getDecoder().decode(first.getString("valueBase64")), StandardCharsets.UTF_8))
+        .isEqualTo(stored("saved", "").get(0).getString("value"));
   }
 
   @Test

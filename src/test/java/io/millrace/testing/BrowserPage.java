@@ -38,6 +38,8 @@ public final class BrowserPage implements AutoCloseable {
   private final AtomicInteger ids = new AtomicInteger();
   private final Map<Integer, CompletableFuture<JsonObject>> replies = new ConcurrentHashMap<>();
   private final List<String> errors = new CopyOnWriteArrayList<>();
+  private final List<String> questions = new CopyOnWriteArrayList<>();
+  private volatile boolean agrees = true;
   private volatile CompletableFuture<Void> nextDocument = new CompletableFuture<>();
 
   private BrowserPage(Process browser, URI devTools) throws Exception {
@@ -153,6 +155,12 @@ public final class BrowserPage implements AutoCloseable {
           nextDocument.complete(null);
         }
       }
+      case "Page.javascriptDialogOpening" -> {
+        questions.add(event.getString("type"));
+        // The reply to a command arrives on this thread.
+        JsonObject answer = JsonObject.of("accept", agrees);
+        Thread.startVirtualThread(() -> send("Page.handleJavaScriptDialog", answer));
+      }
       case "Log.entryAdded" -> {
         JsonObject entry = event.getJsonObject("entry");
         if (entry.getString("level").equals("error")) {
@@ -173,7 +181,9 @@ public final class BrowserPage implements AutoCloseable {
     JsonObject command =
         new JsonObject().put("id", id).put("method", method).put("params", parameters);
     try {
-      socket.sendText(command.encode(), true).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      synchronized (socket) {
+        socket.sendText(command.encode(), true).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      }
       JsonObject message = reply.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       if (message.containsKey("error")) {
         throw new AssertionError(method + ": " + message.getJsonObject("error").encode());
@@ -257,6 +267,25 @@ public final class BrowserPage implements AutoCloseable {
       }
       send("Input.dispatchKeyEvent", event.copy().put("type", "keyDown"));
       send("Input.dispatchKeyEvent", event.put("type", "keyUp"));
+    }
+  }
+
+  /** Sets the answer to the questions that the browser asks for the page; at first it is yes. */
+  public void answerQuestions(boolean yes) {
+    agrees = yes;
+  }
+
+  /** The number of those questions so far. */
+  public int questions() {
+    return questions.size();
+  }
+
+  /** Clicks a point of the window; 2 makes it the second click of a double click. */
+  public void click(double x, double y, int count) {
+    for (String type : List.of("mousePressed", "mouseReleased")) {
+      send(
+          "Input.dispatchMouseEvent",
+          JsonObject.of("type", type, "x", x, "y", y, "button", "left", "clickCount", count));
     }
   }
 

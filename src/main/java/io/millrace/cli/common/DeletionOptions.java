@@ -186,7 +186,7 @@ public final class DeletionOptions {
         ? ""
         : String.format(
             Locale.ROOT,
-            "; %,d of these records now, and %,d later, as retention deletes only whole segments",
+            "; %,d of these records at the next retention check, and %,d later, as retention deletes only whole segments",
             preview.records() - preview.laterRecords(),
             preview.laterRecords());
   }

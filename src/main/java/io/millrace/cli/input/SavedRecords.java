@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reader of the lines that {@code consume --format json} writes: keys, values, headers and
- * timestamps come back as they were, and where the records were stored is skipped. So are erasure
- * markers, which only a broker can write, and whose records are not in the export.
+ * Reader of the lines that {@code consume --format json} and the console write: keys, values,
+ * headers and timestamps come back as they were, and where the records were stored is skipped. So
+ * are erasure markers, which only a broker can write, and whose records are not in the export.
  */
 final class SavedRecords implements RecordReader {
   private static final String BASE64 = "Base64";
@@ -37,6 +37,7 @@ final class SavedRecords implements RecordReader {
     private @Nullable ByteBuffer key;
     private @Nullable ByteBuffer value;
     private boolean hasValue;
+    private boolean hasDecodedKey;
     private long timestampMs = InputRecord.NOW;
     private final List<Header> headers = new ArrayList<>();
   }
@@ -76,6 +77,8 @@ final class SavedRecords implements RecordReader {
       Fields fields = readObject(parser);
       if (!fields.hasValue) {
         throw notSaved("no value");
+      } else if (fields.hasDecodedKey && fields.key == null) {
+        throw notSaved("a decoded key without its stored bytes");
       }
       return new InputRecord(
           lines.lineNumber(), fields.key, fields.value, fields.headers, fields.timestampMs);
@@ -96,7 +99,11 @@ final class SavedRecords implements RecordReader {
       parser.nextToken();
       switch (field) {
         case "name" -> fields.name = parser.getText();
-        case "timestampMs" -> fields.timestampMs = parser.getLongValue();
+        case "timestampMs" -> fields.timestampMs = timestampMs(parser);
+        case "keyJson" -> {
+          fields.hasDecodedKey = true;
+          parser.skipChildren();
+        }
         case "key", "key" + BASE64 -> fields.key = bytes(parser, field);
         case "value", "value" + BASE64 -> {
           fields.value = bytes(parser, field);
@@ -107,6 +114,16 @@ final class SavedRecords implements RecordReader {
       }
     }
     return fields;
+  }
+
+  /** HTTP and the console write 64-bit numbers as strings. */
+  private long timestampMs(JsonParser parser) throws IOException {
+    if (parser.currentToken() != JsonToken.VALUE_STRING) {
+      return parser.getLongValue();
+    } else if (!parser.getText().matches("-?\\d{1,18}")) {
+      throw notSaved("timestampMs is no number");
+    }
+    return Long.parseLong(parser.getText());
   }
 
   private void readHeaders(JsonParser parser, List<Header> headers) throws IOException {

@@ -144,7 +144,8 @@ public final class GroupAdmin {
         List.copyOf(visible.keySet()),
         visible.values().stream().mapToLong(GroupReport.TopicLag::unread).sum(),
         visible.values().stream().mapToLong(GroupReport.TopicLag::behindMs).max().orElse(0),
-        visible.values().stream().mapToLong(GroupReport.TopicLag::behindTransaction).sum());
+        visible.values().stream().mapToLong(GroupReport.TopicLag::behindTransaction).sum(),
+        visible.size() < group.topics().size());
   }
 
   /** Describes a group and its members; fails with GROUP_ID_NOT_FOUND if there is none. */
@@ -169,7 +170,7 @@ public final class GroupAdmin {
             : member.subscribedTopicNames();
     return new GroupDescription.Member(
         member,
-        topics.stream().filter(topic -> access.allows(DESCRIBE, TOPIC, topic)).toList(),
+        topics.stream().filter(topic -> NamedResources.isVisible(TOPIC, topic, access)).toList(),
         assigned,
         member.targetAssignment().isEmpty()
             ? assigned
@@ -177,7 +178,7 @@ public final class GroupAdmin {
   }
 
   private boolean mayDescribe(TopicName topic) {
-    return access.allows(DESCRIBE, TOPIC, topic.value());
+    return NamedResources.isVisible(TOPIC, topic.value(), access);
   }
 
   /**
@@ -204,6 +205,15 @@ public final class GroupAdmin {
                             all ->
                                 new GroupProgress(
                                     description, all, services.time().wallClockMs()))));
+  }
+
+  /** Whether a group has committed offsets in topics that the client may not describe. */
+  public Future<Boolean> hasHiddenTopics(String group) {
+    return requests
+        .ask(new GroupRequest.FetchOffsets(group, null, GroupRequest.NO_GENERATION, null, false))
+        .map(
+            fetched ->
+                !fetched.offsets().stream().allMatch(one -> mayDescribe(one.partition().topic())));
   }
 
   /**

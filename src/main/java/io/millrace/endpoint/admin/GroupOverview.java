@@ -19,7 +19,13 @@ public record GroupOverview(
    * The members and the lag of a group.
    *
    * @param behindMs the age of the oldest unread record; 0 if there is none, or it is not known
+   * @param hasHiddenTopics whether it also reads topics that the client may not describe
    */
   public record Figures(
-      int memberCount, List<String> topics, long lag, long behindMs, long behindTransaction) {}
+      int memberCount,
+      List<String> topics,
+      long lag,
+      long behindMs,
+      long behindTransaction,
+      boolean hasHiddenTopics) {}
 }

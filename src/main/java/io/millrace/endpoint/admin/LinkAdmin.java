@@ -3,6 +3,7 @@ package io.millrace.endpoint.admin;
 import io.millrace.bus.report.ComparisonReport;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -146,7 +147,7 @@ public final class LinkAdmin {
   private String sourceOf(MirrorImage mirror) {
     LinkImage link = services.image().links().get(mirror.link());
     return link != null
-            && access.allows(Operation.DESCRIBE, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)
+            && NamedResources.isVisible(ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME, access)
         ? link.source()
         : "";
   }

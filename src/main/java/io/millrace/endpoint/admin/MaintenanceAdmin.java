@@ -110,7 +110,7 @@ public final class MaintenanceAdmin {
   Future<Optional<MovePlan>> planIfKnown(MovePlan.Action action) {
     ClusterImage image = services.image();
     if (image.brokers().size() < 2
-        || !access.allows(Operation.DESCRIBE, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)
+        || !NamedResources.isVisible(ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME, access)
         || services.lease().lapsedMs() > 0) {
       return Future.succeededFuture(Optional.empty());
     }

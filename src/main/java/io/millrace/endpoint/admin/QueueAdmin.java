@@ -9,6 +9,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.QueueFinder;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.access.Topics;
 import io.millrace.model.ErrorCode;
@@ -120,7 +121,7 @@ public final class QueueAdmin {
     return partitions(group)
         .compose(
             all -> {
-              all.keySet().removeIf(each -> !access.allows(DESCRIBE, TOPIC, each.topic().value()));
+              all.keySet().removeIf(each -> !isVisible(each));
               return finder.find(
                   group,
                   all,
@@ -128,6 +129,15 @@ public final class QueueAdmin {
                   TIMED_PARTITIONS,
                   services.inMs(FIGURES_TIMEOUT_MS));
             });
+  }
+
+  /** Whether a queue reads topics that the client may not describe. */
+  public Future<Boolean> hasHiddenTopics(String group) {
+    return partitions(group).map(all -> !all.keySet().stream().allMatch(this::isVisible));
+  }
+
+  private boolean isVisible(TopicPartition partition) {
+    return NamedResources.isVisible(TOPIC, partition.topic().value(), access);
   }
 
   /**

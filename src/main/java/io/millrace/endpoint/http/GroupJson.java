@@ -15,10 +15,24 @@ import io.millrace.model.group.PartitionProgress;
 import io.millrace.model.share.QueueDescription;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of groups; a figure that is not known is null. */
 final class GroupJson {
+  private static final List<String> TOTALS =
+      List.of(
+          "lag",
+          "behindMs",
+          "waiting",
+          "withheld",
+          "locked",
+          "delayed",
+          "moving",
+          "dead",
+          "deadLetters",
+          "goneDeadLetters");
+
   private GroupJson() {}
 
   static JsonObject of(GroupOverview overview, String member) {
@@ -43,7 +57,17 @@ final class GroupJson {
         .put("lag", JsonReply.number(figures.lag()))
         .put(
             "behindMs", numberIf(figures.behindMs() > 0 || figures.lag() == 0, figures.behindMs()));
-    return withBehindTransaction(group, figures.behindTransaction());
+    withBehindTransaction(group, figures.behindTransaction());
+    if (figures.hasHiddenTopics() && withHiddenTopics(group).getValue("lag") == null) {
+      group.remove("lag"); // In a list, an unknown lag is absent.
+    }
+    return group;
+  }
+
+  /** Marks totals that leave out some topics. They are lower bounds, so a zero says nothing. */
+  static JsonObject withHiddenTopics(JsonObject group) {
+    TOTALS.stream().filter(name -> "0".equals(group.getValue(name))).forEach(group::putNull);
+    return group.put("incomplete", true);
   }
 
   static JsonObject of(GroupProgress progress) {

@@ -67,11 +67,15 @@ final class GroupRoutes implements HttpRoutes {
   private Future<JsonObject> json(GroupProgress progress, ClientAccess access) {
     GroupReply.Described group = progress.group().described();
     JsonObject json = GroupJson.of(progress);
-    return group.type() == GroupType.SHARE
-        ? new QueueAdmin(admin, access)
-            .figures(group.groupId())
-            .map(all -> json.mergeIn(new JsonObject(QueueJson.figures(all))))
-        : Future.succeededFuture(json);
+    QueueAdmin queues = new QueueAdmin(admin, access);
+    Future<Boolean> hidden =
+        group.type() == GroupType.SHARE
+            ? queues
+                .figures(group.groupId())
+                .map(all -> json.mergeIn(new JsonObject(QueueJson.figures(all))))
+                .compose(merged -> queues.hasHiddenTopics(group.groupId()))
+            : new GroupAdmin(admin, access.named("DescribeGroup")).hasHiddenTopics(group.groupId());
+    return hidden.map(hasAny -> hasAny ? GroupJson.withHiddenTopics(json) : json);
   }
 
   private void delete(RoutingContext context, ClientAccess access) {

@@ -107,6 +107,7 @@ final class KeyRoutes implements HttpRoutes {
             topic,
             new RowRead.Options(
                 prefix(request),
+                decodes,
                 request.getParam("after"),
                 ReadQuery.number(
                     request, "limit", HistoryRead.DEFAULT_LIMIT, HistoryRead.MAX_LIMIT),

@@ -7,6 +7,7 @@ import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.TicketAdmin;
+import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.Scope;
@@ -53,7 +54,15 @@ final class TicketRoutes implements HttpRoutes {
             .put(
                 "mayDescribeCluster",
                 NamedResources.isVisible(
-                    ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME, access)));
+                    ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME, access))
+            .put(
+                "mayDescribeSettings",
+                !access
+                    .allowed(
+                        List.of(Operation.DESCRIBE_CONFIGS),
+                        ResourceType.CLUSTER,
+                        ResourcePattern.CLUSTER_NAME)
+                    .isEmpty()));
   }
 
   private void issue(RoutingContext context, ClientAccess access) {

@@ -1,6 +1,5 @@
 package io.millrace.endpoint.http;
 
-import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.Operation.DESCRIBE_CONFIGS;
 import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
@@ -11,6 +10,7 @@ import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.NamedResources;
 import io.millrace.model.ByteRates;
 import io.millrace.model.ChildPartition;
 import io.millrace.model.ErrorCode;
@@ -21,6 +21,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.SplitObstacle;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.BlockingTransaction;
 import io.vertx.core.Future;
@@ -48,6 +49,7 @@ final class TopicDescriptions {
   private final LongSupplier imageVersion;
   private final TimeSource time;
   private final SettingDescriptions settings;
+  private final NodeSettings broker;
   private final long timeoutNanos;
 
   /**
@@ -66,6 +68,7 @@ final class TopicDescriptions {
     this.blocking = blocking;
     this.imageVersion = imageVersion;
     this.time = time;
+    this.broker = broker;
     this.settings = new SettingDescriptions(broker);
     this.timeoutNanos =
         TimeUnit.MILLISECONDS.toNanos(
@@ -115,9 +118,15 @@ final class TopicDescriptions {
               putRecordCount(row.result(), offsets.result().results());
               JsonObject description = row.result().put("partitions", described);
               return access.allows(DESCRIBE_CONFIGS, TOPIC, topic.name().value())
-                  ? description.put("settings", settings.of(topic))
+                  ? withSettings(description, topic)
                   : description;
             });
+  }
+
+  private JsonObject withSettings(JsonObject description, TopicImage topic) {
+    SplitObstacle.of(topic, broker.ofTopic(topic))
+        .ifPresent(obstacle -> description.put("splitRefusal", obstacle.refusal(topic)));
+    return description.put("settings", settings.of(topic));
   }
 
   /** Adds the number of records to each row of a {@link TopicListing}. */
@@ -217,7 +226,7 @@ final class TopicDescriptions {
             new JsonObject()
                 .put(
                     "transactionalId",
-                    access.allows(DESCRIBE, TRANSACTIONAL_ID, blocking.transactionalId())
+                    NamedResources.isVisible(TRANSACTIONAL_ID, blocking.transactionalId(), access)
                         ? blocking.transactionalId()
                         : "")
                 .put("producerId", JsonReply.number(blocking.producerId()))

@@ -8,13 +8,14 @@ import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A writer of single records as JSON: offset, timestamp, key, value and headers.
  *
  * <p>Keys, values and headers may be cut. Then a member such as {@code valueBytes} has the whole
- * length.
+ * length. Beside a decoded value, {@code storedBytes} has its length in the log.
  *
  * <p>Threading: as its decoder.
  */
@@ -97,6 +98,10 @@ public final class JsonRecordWriter {
         writeMember(true, "text", target);
         JsonText.writeString(target, StandardCharsets.UTF_8.decode(text.duplicate()).toString());
       }
+    }
+    if (!isKey && decoded.error().isEmpty()) {
+      writeMember(false, "storedBytes", target);
+      JsonText.writeLong(target, Objects.requireNonNull(content).remaining());
     }
     writeSchema(isKey, decoded, target);
   }

@@ -126,7 +126,7 @@ class InputFormatTest {
         """
         {"topic":"t","partition":2,"offset":7,"timestampMs":1764000000000,"key":"ATL","value":"a\\nb"}
 
-        {"timestampMs":0,"keyBase64":"/w==","value":null,"headers":[{"name":"h","valueBase64":"AAE="},{"name":"n","value":null}]}
+        {"timestampMs":"0","keyBase64":"/w==","keyJson":{"a":1},"value":null,"headers":[{"name":"h","valueBase64":"AAE="},{"name":"n","value":null}]}
         """;
     InputFormat format = format(InputType.RECORDS, new RecordKey.None());
 
@@ -148,6 +148,8 @@ class InputFormatTest {
                     new InputRecord.Header("n", null)),
                 0));
     assertThat(reader.next()).isNull();
+    assertThatThrownBy(() -> read(format, utf8("{\"keyJson\":1,\"value\":null}")))
+        .hasMessageContaining("a decoded key without its stored bytes");
     assertThatThrownBy(() -> read(format, utf8("{\"delay\":5}")))
         .isInstanceOf(StreamException.class)
         .hasMessageContaining("line 1 is no record as 'consume --format json' writes it: no value");

@@ -167,7 +167,7 @@ class SchemaRegistryIT {
     assertThat(written).startsWith("200");
     assertThat(refused).startsWith("400").contains("record 0: 'a' must be a 64-bit integer");
     assertThat(refusedInALaterTurn).startsWith("400").contains("record 6000: ");
-    assertThat(read).contains("\"valueJson\":{\"a\":\"5\"},\"schemaId\":" + id);
+    assertThat(read).contains("\"valueJson\":{\"a\":\"5\"},", ",\"schemaId\":" + id);
     assertThat(plain).contains("\"value\":\"\\u0000");
     assertThat(
             answer(

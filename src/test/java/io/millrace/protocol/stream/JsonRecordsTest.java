@@ -109,7 +109,7 @@ final class JsonRecordsTest {
     assertThat(target.toString(StandardCharsets.UTF_8))
         .contains(
             "\"key\":\"\\u0000\\u0000\",\"keySchemaError\":\"no \\\"7\\\"\","
-                + "\"valueJson\":{\"a\":1},\"schemaId\":7,\"messageType\":\"b.M\","
+                + "\"valueJson\":{\"a\":1},\"storedBytes\":2,\"schemaId\":7,\"messageType\":\"b.M\","
                 + "\"unknownFields\":{\"/c\":\"UAc=\"}}")
         .contains("\"key\":\"k\",\"value\":\"v\"}");
   }

@@ -145,6 +145,13 @@ final class AccessHandlers {
     if (verifiers.isEmpty()) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "a user needs at least one verifier");
     }
+    String name = message.getName();
+    if (message.getOnlyNew() && !name.equals(name.strip())) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "the space in '%s' would be part of the name, so '%s' could not log in; remove it"
+              .formatted(name, name.strip()));
+    }
     change(
         session,
         message,

@@ -250,6 +250,7 @@ final class KeyHandlers {
             topic,
             new RowRead.Options(
                 prefix == null ? OpaqueBytes.EMPTY : OpaqueBytes.copyOf(prefix),
+                message.getDecode(),
                 message.getCursor(),
                 message.getLimit(),
                 message.getSelect(),

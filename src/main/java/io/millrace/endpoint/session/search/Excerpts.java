@@ -80,21 +80,25 @@ final class Excerpts implements ScanOutput {
   }
 
   private boolean hasWords(RecordReader record) {
-    return query.match().isEmpty()
-        || query
-            .match()
-            .matches(
-                decoded(true, record.key(), record),
-                decoded(false, record.value(), record),
-                query.filter().shown(record.headers()));
+    if (query.match().isEmpty()) {
+      return true;
+    }
+    DecodedKey key = DecodedKey.of(record, decoder).orElse(null);
+    return query
+        .match()
+        .matches(
+            key == null ? record.key() : key.json(),
+            key == null ? record.key() : key.text(),
+            decodedValue(record),
+            query.filter().shown(record.headers()));
   }
 
-  private @Nullable ByteBuffer decoded(
-      boolean isKey, @Nullable ByteBuffer content, RecordReader record) {
+  private @Nullable ByteBuffer decodedValue(RecordReader record) {
+    ByteBuffer content = record.value();
     return decoder == null || content == null
         ? content
         : decoder
-            .decode(isKey, content, record.headers())
+            .decode(false, content, record.headers())
             .filter(decoded -> decoded.error().isEmpty())
             .map(ContentDecoder.Decoded::json)
             .orElse(content);

@@ -5,6 +5,7 @@ import io.millrace.bus.client.Retry;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyPage;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A ticket with a condition hides rows among those that it shows. For such a ticket the client's
  * prefix does not narrow the listing, since the duration would reveal the hidden keys.
  *
+ * <p>Neither does a prefix of decoded keys, since an index has their stored bytes. Those of an Avro
+ * string begin with its length.
+ *
  * <p>Threading: its loop's event loop.
  */
 public final class RowRead extends TopicSearch {
@@ -62,6 +66,9 @@ public final class RowRead extends TopicSearch {
   private final boolean hidesRows;
   private final Query query;
 
+  /** The prefix that keys may also have by their schema; null if only stored bytes count. */
+  private final @Nullable ByteBuffer decodedPrefix;
+
   /** The listed keys whatever their values are, since a write may take a row out of a condition. */
   private final Query listed;
 
@@ -74,12 +81,14 @@ public final class RowRead extends TopicSearch {
   /**
    * The page that a client asks for.
    *
+   * @param decodes whether the client sees keys by their schemas
    * @param cursor null to begin at the first key
    * @param select paths to which values are reduced; null for all
    * @param timeoutMs 0 for the default
    */
   public record Options(
       OpaqueBytes prefix,
+      boolean decodes,
       @Nullable String cursor,
       int limit,
       @Nullable String select,
@@ -107,6 +116,14 @@ public final class RowRead extends TopicSearch {
           "the prefix has %s bytes, expected at most %s"
               .formatted(prefix.size(), KeyPage.MAX_EXACT_KEY_BYTES));
     }
+    // A stored key that names its schema begins with a zero.
+    boolean isDecoded =
+        options.decodes()
+            && prefix.size() > 0
+            && prefix.array()[0] != 0
+            && !loop.schemas().keyVersions(topic.name()).isEmpty();
+    this.decodedPrefix = isDecoded ? ByteBuffer.wrap(prefix.array()) : null;
+    prefix = isDecoded ? OpaqueBytes.EMPTY : prefix;
     Scope ticket = access.identity().scopeFor(topic.name().value());
 
     this.limit = options.limit();
@@ -192,7 +209,7 @@ public final class RowRead extends TopicSearch {
 
   /** The number of keys that may fill the page. */
   private int wanted() {
-    return hidesRows ? MAX_LIMIT : limit - rows.size();
+    return hidesRows || decodedPrefix != null ? MAX_LIMIT : limit - rows.size();
   }
 
   private Future<Void> list() {
@@ -280,11 +297,33 @@ public final class RowRead extends TopicSearch {
       return Future.succeededFuture(Optional.empty());
     }
     long timestampMs = requireRowOf(key, batch);
-    return filter(query, batch, key.offset(), true)
+    return hasPrefix(batch)
+        .compose(
+            isWanted ->
+                isWanted
+                    ? filter(query, batch, key.offset(), true)
+                    : Future.succeededFuture(Optional.<ByteBuffer>empty()))
         .map(
             left ->
                 left.map(
                     shown -> new Finding.Match(key.partition(), key.offset(), timestampMs, shown)));
+  }
+
+  private Future<Boolean> hasPrefix(ByteBuffer batch) {
+    ByteBuffer prefix = decodedPrefix;
+    if (prefix == null) {
+      return Future.succeededFuture(true);
+    }
+    return UnparsedSchemaException.onceParsed(
+        () -> {
+          try (RecordReader record = RecordReader.of(batch, 0, Long.MAX_VALUE)) {
+            return record.advance()
+                && (DecodedKey.startsWith(Objects.requireNonNull(record.key()), prefix)
+                    || DecodedKey.of(record, decoder(true))
+                        .filter(key -> key.startsWith(prefix))
+                        .isPresent());
+          }
+        });
   }
 
   /**

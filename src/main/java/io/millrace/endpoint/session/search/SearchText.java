@@ -130,8 +130,20 @@ public final class SearchText {
   /** Whether a record has all words. */
   boolean matches(
       @Nullable ByteBuffer key, @Nullable ByteBuffer value, List<RecordHeader> headers) {
+    return matches(key, key, value, headers);
+  }
+
+  /**
+   * @param keyText the key without its quotes, if its schema makes it a string
+   */
+  boolean matches(
+      @Nullable ByteBuffer key,
+      @Nullable ByteBuffer keyText,
+      @Nullable ByteBuffer value,
+      List<RecordHeader> headers) {
     ByteBuffer keyBytes = orEmpty(key);
-    if (keyBytes.equals(wholeKey)) {
+    ByteBuffer text = orEmpty(keyText);
+    if (keyBytes.equals(wholeKey) || text.equals(wholeKey)) {
       return true;
     }
     ByteBuffer valueBytes = orEmpty(value);
@@ -139,7 +151,7 @@ public final class SearchText {
     removeFound(lacking, keyBytes);
     removeFound(lacking, valueBytes);
     headers.forEach(header -> removeFound(lacking, orEmpty(header.value())));
-    return lacking.stream().allMatch(word -> word.isIn(keyBytes, valueBytes, headers));
+    return lacking.stream().allMatch(word -> word.isIn(text, valueBytes, headers));
   }
 
   private void removeFound(List<Word> lacking, ByteBuffer content) {

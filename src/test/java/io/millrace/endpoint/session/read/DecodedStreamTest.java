@@ -159,7 +159,10 @@ final class DecodedStreamTest {
       assertThat(fixture.parses).isEmpty();
       assertThat(fixture.transport.takeText())
           .hasSize(3)
-          .allMatch(text -> text.matches(".*\"valueJson\":1,\"schemaId\":1.*\"value\":\"next\".*"));
+          .allMatch(
+              text ->
+                  text.matches(
+                      ".*\"valueJson\":1,\"storedBytes\":6,\"schemaId\":1.*\"value\":\"next\".*"));
       assertThat(fixture.transport.sharedBodies).hasSize(1);
     }
   }
