@@ -65,9 +65,11 @@ class GroupCommandsIT {
     String forgotten = broker.done("group", "delete-offsets", "readers", "--topic", "grouped");
     String nothing = broker.done("group", "delete-offsets", "readers", "--topic", "grouped");
     String fromStart = broker.values("grouped", "--group", "readers");
+    String dryRun = broker.done("group", "delete", "readers", "--dry-run");
     String deleted = broker.done("group", "delete", "readers");
 
     // then
+    assertThat(dryRun).contains("deletes 1 committed offset", "readers was not deleted");
     assertThat(first).isEqualTo(numbers(0, 4));
     assertThat(list).startsWith("GROUP").containsPattern("readers +consumer +Empty +0");
     assertThat(described.get("partitions").get(0).get("committed").asLong()).isEqualTo(4);

@@ -584,6 +584,7 @@ class QueueCommandsIT {
           return true;
         });
     assertThat(broker.talk("why", "group", "timely").out()).doesNotContain("deliver-at");
+    assertThat(broker.done("queue", "delete", "timely", "--dry-run")).contains("not deleted");
     assertThat(broker.done("queue", "delete", "timely")).contains("deleted: timely");
   }
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -131,11 +132,16 @@ public final class GroupCommand extends CommandGroup {
   void delete(
       @Mixin ClientOptions client,
       @Mixin YesOption yes,
+      @Option(names = "--dry-run", description = "Show what would be deleted.") boolean dryRun,
       @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The group id.")
           List<String> groups)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       for (String group : groups) {
+        if (dryRun) {
+          GroupDeletion.preview(session.admin(), group).forEach(this::print);
+          continue;
+        }
         GroupDeletion.run(session.admin(), group, yes.questions(session.admin()));
         print("deleted: " + group);
         GroupSettingNotes.afterDeletion(session.admin(), group).ifPresent(this::print);

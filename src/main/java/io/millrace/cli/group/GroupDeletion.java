@@ -8,6 +8,7 @@ import io.millrace.client.GroupDetails;
 import io.millrace.model.ChangePreview;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,11 +29,7 @@ public final class GroupDeletion {
       return;
     }
     GroupDetails details = found.get();
-    if (!details.members().isEmpty()) {
-      throw new StreamException(
-          ErrorCode.NON_EMPTY_GROUP,
-          "group '%s' has active members; stop them first".formatted(group));
-    }
+    requireEmpty(group, details);
     questions
         .get()
         .change(
@@ -40,6 +37,26 @@ public final class GroupDeletion {
             group,
             Map.of(),
             preview -> lines(preview, GroupReport.isQueue(details)));
+  }
+
+  /** The lines of a dry run. It fails if the group is absent or has members. */
+  public static List<String> preview(Admin admin, String group) throws InterruptedException {
+    GroupDetails details = AdminSession.await(admin.describeGroup(group));
+    requireEmpty(group, details);
+    ChangePreview preview =
+        AdminSession.await(
+            admin.previews().ofChange(ChangePreview.Action.DELETE_GROUP, group, Map.of()));
+    List<String> lines = new ArrayList<>(lines(preview, GroupReport.isQueue(details)));
+    lines.add("dry run: %s was not deleted".formatted(Escapes.show(group)));
+    return lines;
+  }
+
+  private static void requireEmpty(String group, GroupDetails details) {
+    if (!details.members().isEmpty()) {
+      throw new StreamException(
+          ErrorCode.NON_EMPTY_GROUP,
+          "group '%s' has active members; stop them first".formatted(group));
+    }
   }
 
   private static List<String> lines(ChangePreview preview, boolean isQueue) {

@@ -186,12 +186,17 @@ public final class QueueCommand extends CommandGroup {
   void delete(
       @Mixin ClientOptions client,
       @Mixin YesOption yes,
+      @Option(names = "--dry-run", description = "Show what would be deleted.") boolean dryRun,
       @Parameters(paramLabel = "QUEUE", description = "The queue's name.") String group)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       Admin admin = session.admin();
       // The description fails for a consumer group of that name.
       AdminSession.await(admin.queues().describe(group));
+      if (dryRun) {
+        GroupDeletion.preview(admin, group).forEach(this::print);
+        return;
+      }
       GroupDeletion.run(admin, group, yes.questions(admin));
       print("deleted: " + group);
       GroupSettingNotes.afterDeletion(admin, group).ifPresent(this::print);
