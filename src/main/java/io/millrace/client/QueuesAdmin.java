@@ -62,7 +62,8 @@ public final class QueuesAdmin {
                 reply.getState(),
                 reply.getMemberCount(),
                 new TreeMap<>(reply.getSettings()),
-                QueueEntries.toPartitions(reply)));
+                QueueEntries.toPartitions(reply),
+                reply.getHasHiddenTopics()));
   }
 
   private Future<QueueDescription> withoutDeadLetters(String group) {

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param name the topic, or the group or queue
  * @param deletes the topics that would lose records
- * @param warnings the reasons why the trash would not keep those
+ * @param warnings the reasons why the trash would not keep those, or what the preview leaves out
  */
 public record ChangePreview(
     Action action,

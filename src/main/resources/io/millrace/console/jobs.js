@@ -1,6 +1,6 @@
 // The unfinished records or the dead letters of a queue: looking at them, purging them, and delivering them again.
 import {html, useAnswer, useState, useSubmit, Confirm, Dialog, Failed, Table, Text, Warn, recordAddress, say, topicAddress} from './ui.js';
-import {request} from './api.js';
+import {call, request} from './api.js';
 import {UNKNOWN, clock, count, plural} from './format.js';
 import {read} from './search.js';
 import {decode} from './value.js';
@@ -14,6 +14,13 @@ const SHOWN = 50;
 const queuePath = (name, action) => `v1/queues/${encodeURIComponent(name)}/${action}`;
 /** @type {(job: Json) => string} */
 const nameOf = (job) => `offset ${job.offset} of ${job.topic} ${job.partition}`;
+/** @type {(name: string) => Promise<{partitions: Json[], goneDeadLetters: ?string, incomplete?: boolean}>} */
+const describe = (name) => request('GET', `v1/groups/${encodeURIComponent(name)}`);
+/**
+ * The number of a partition's unfinished records or dead letters; NaN if it is unknown.
+ * @type {(partition: Json, dead: boolean) => number}
+ */
+const sizeOf = (partition, dead) => Number((dead ? partition.deadLetters : partition.lag) ?? NaN);
 
 /**
  * One page of a queue's records, from a record on, with their total and the first record of the next page.
@@ -22,9 +29,8 @@ const nameOf = (job) => `offset ${job.offset} of ${job.topic} ${job.partition}`;
  * @param {Json} [start]
  */
 async function readPage(name, dead, start) {
-  /** @type {{partitions: Json[], goneDeadLetters: ?string, incomplete?: boolean}} */
-  const {partitions, goneDeadLetters, incomplete} = await request('GET', `v1/groups/${encodeURIComponent(name)}`);
-  const size = (/** @type {Json} */ p) => Number((dead ? p.deadLetters : p.lag) ?? NaN);
+  const {partitions, goneDeadLetters, incomplete} = await describe(name);
+  const size = (/** @type {Json} */ p) => sizeOf(p, dead);
   const first = partitions.findIndex((p) => p.topic === start?.topic && p.partition === start?.partition);
   const failed = partitions.filter((p) => p.error);
   /** @type {Json[]} */
@@ -72,7 +78,66 @@ function Value({job}) {
 }
 
 /**
- * Asks before an order is carried out. Purging all needs the queue's name typed.
+ * Purges the unfinished records below the end that a preview has seen.
+ * @param {string} name
+ * @param {Json} seen a partition
+ * @returns {Promise<Json>} its result, as HTTP has it
+ */
+async function purgeSeen(name, {topic, partition, endOffset, error}) {
+  if (error) return {topic, partition, error};
+  try {
+    const {partitions: [result]} = await call('purgeQueue', {group: name, topic, partition, firstOffset: '0', lastOffset: String(BigInt(endOffset) - 1n)});
+    return {topic, partition, purged: result.purged, error: result.errorCode && (result.reason || `error ${result.errorCode}`)};
+  } catch (/** @type {any} */ problem) {
+    return {topic, partition, error: problem.message};
+  }
+}
+
+/**
+ * Says what an order has done, or throws if a partition has failed.
+ * @param {string} done
+ * @param {Json[]} partitions
+ */
+function report(done, partitions) {
+  const failed = partitions.find((p) => p.error);
+  if (failed) throw new Error(`${done} ${failed.topic} ${failed.partition} failed: ${failed.error}`);
+  say(done);
+}
+
+/**
+ * Purges what the queue had when the dialog was opened. New dead letters can have any offset, so they need a second confirmation.
+ * @param {{name: string, dead: boolean, close: () => void}} props
+ */
+function PurgeAll({name, dead, close}) {
+  const noun = dead ? 'dead letter' : 'record';
+  const ask = async () => (await describe(name)).partitions.filter((/** @type {Json} */ p) => sizeOf(p, dead) !== 0);
+  const {answer, error} = useAnswer(name, 0, ask);
+  const [renewed, setRenewed] = useState(/** @type {Json[] | undefined} */ (undefined));
+  const seen = renewed ?? answer;
+  const total = (/** @type {Json[]} */ partitions) => partitions.reduce((sum, p) => sum + sizeOf(p, dead), 0);
+  const purgeDead = async () => {
+    const now = renewed ?? await ask();
+    if (total(now) > total(seen)) {
+      setRenewed(now);
+      throw Object.assign(new Error('More jobs have failed, so nothing was purged yet. Confirm again to purge all that have failed by then.'), {name: 'PREVIEW_OUTDATED'});
+    }
+    return (await request('POST', queuePath(name, 'purge'), {all: true, dead})).partitions;
+  };
+  const run = async () => {
+    /** @type {Json[]} */
+    const results = dead ? await purgeDead() : [];
+    if (!dead) for (const partition of seen) results.push(await purgeSeen(name, partition));
+    report(`${plural(results.reduce((sum, p) => sum + Number(p.purged ?? 0), 0), noun)} purged.`, results);
+  };
+  const title = `Purge all ${noun}s`;
+  const what = seen && (total(seen) >= 0 ? plural(total(seen), dead ? noun : 'unfinished record') : `its ${dead ? 'dead letters' : 'unfinished records'}`);
+  return html`<${Confirm} title=${title} name=${name} label=${renewed ? 'Purge them anyway' : title} run=${run} close=${close} isPending=${!seen}>
+    <${Failed} error=${error} /><p class="effect warn" role="status">${seen ? `The queue will never deliver ${what}.` : ' '}</p>
+    <p>${!dead && 'Records that a worker has locked are not purged, nor those that are written after this preview. '}The topic does not change.</p><//>`;
+}
+
+/**
+ * Asks before an order is carried out.
  * @param {Order & {name: string, dead: boolean, close: () => void}} props
  */
 function Ask({name, dead, action, job, close}) {
@@ -82,19 +147,16 @@ function Ask({name, dead, action, job, close}) {
     const range = job ? {topic: job.topic, partition: job.partition, offset: job.offset} : {all: true};
     const result = await request('POST', queuePath(name, action), purges ? {...range, dead} : range);
     const done = purges ? `${plural(result.purged, noun)} purged.` : `${plural(result.redelivered, noun)} redelivered.`;
-    const failed = result.partitions.find((/** @type {Json} */ p) => p.error);
-    if (failed) throw new Error(`${done} ${failed.topic} ${failed.partition} failed: ${failed.error}`);
     const noted = result.partitions.find((/** @type {Json} */ p) => p.note);
-    say(noted && !purges ? `${done} In ${noted.topic} ${noted.partition}, ${noted.note}.` : done);
+    report(noted && !purges ? `${done} In ${noted.topic} ${noted.partition}, ${noted.note}.` : done, result.partitions);
   };
   const {submit, error} = useSubmit(async () => { await run(); close(); });
   const verb = purges ? 'Purge' : 'Redeliver';
   const label = job ? `${verb} the ${noun}` : `${verb} all ${noun}s`;
-  const what = job ? nameOf(job) : `its ${dead ? 'dead letters' : 'unfinished records'}`;
+  const what = job ? nameOf(job) : 'its dead letters';
   const effect = purges
     ? html`<p><strong>The queue will never deliver ${what}.</strong> Records that a worker has locked are not purged. The topic does not change.</p>`
     : html`<p>The queue delivers ${what} again, with new attempts. No other consumer of the topic is affected.</p>`;
-  if (purges && !job) return html`<${Confirm} title=${label} name=${name} label=${label} run=${run} close=${close}>${effect}<//>`;
   return html`<${Dialog} title=${label} close=${close}><form class="stack" onSubmit=${submit}>${effect}<${Failed} error=${error} />
     <p class="actions"><button class="main ${purges ? 'danger' : ''}">${label}</button></p></form><//>`;
 }
@@ -127,5 +189,5 @@ export default function Jobs({name, dead, changed}) {
       <button disabled=${!start || stale} onClick=${() => setStarts(starts.slice(0, -1))}>Previous</button><button disabled=${!next || stale} onClick=${() => setStarts([...starts, next])}>Next</button></p>`}
     ${dead && records.some((job) => !job.reason) && html`<${LostReasons} name=${name} />`}
     ${records.length > 0 && html`<p class="actions">${dead && html`<button onClick=${() => setOrder({action: 'redeliver'})}>Redeliver all…</button>`}<button onClick=${() => setOrder({action: 'purge'})}>Purge all…</button></p>`}
-    ${order && html`<${Ask} name=${name} dead=${dead} ...${order} close=${() => { setOrder(null); again(); changed(); }} />`}`;
+    ${order && html`<${order.action === 'purge' && !order.job ? PurgeAll : Ask} name=${name} dead=${dead} ...${order} close=${() => { setOrder(null); again(); changed(); }} />`}`;
 }

@@ -78,7 +78,7 @@ export function ConfirmDeletion({action, name, title, label, show, done, close})
   const ask = () => call('previewChange', {action, name});
   const held = useRef(/** @type {ChangePreview | undefined} */ (undefined));
   const [isTyping, setTyping] = useState(false);
-  const [evenIfWritten, setEvenIfWritten] = useState(false);
+  const [{evenIfWritten}, setRenewed] = useState({evenIfWritten: false}); // a new object, so that each new preview is shown at once
   const {answer, error} = useAnswer(!held.current && action, FOLLOW_MS, ask);
   if (isTyping) held.current ??= answer;
   const preview = held.current ?? answer;
@@ -89,7 +89,7 @@ export function ConfirmDeletion({action, name, title, label, show, done, close})
       if (!isOutdated(problem)) throw problem;
       held.current = await ask();
       const isActive = action === 'DELETE_TOPIC' && isWritten(preview.partitions, held.current.partitions);
-      setEvenIfWritten(isActive);
+      setRenewed({evenIfWritten: isActive});
       if (isActive) problem.message = 'A producer is active, so nothing was deleted yet. Confirm again to delete the topic with whatever is still written.';
       throw problem;
     }

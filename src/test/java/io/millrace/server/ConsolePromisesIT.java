@@ -1,8 +1,12 @@
 package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.TerminalRun;
+import io.millrace.cli.common.AdminSession;
+import io.millrace.cli.common.ChangeQuestions;
+import io.millrace.cli.group.GroupDeletion;
 import io.millrace.endpoint.Listener;
 import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
@@ -13,11 +17,15 @@ import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,14 +89,29 @@ final class ConsolePromisesIT {
   }
 
   private static void logInWith(String user, String right) {
-    command("user create %s --password-file %s".formatted(user, folder.resolve("password")));
-    command("acl add %s %s".formatted(user, right));
+    createUser(user, right);
     logIn(user, PASSWORD);
   }
 
+  private static void createUser(String user, String... rights) {
+    command("user create %s --password-file %s".formatted(user, folder.resolve("password")));
+    for (String right : rights) {
+      command("acl add %s %s".formatted(user, right));
+    }
+  }
+
   private static String command(String words) {
-    String login = " --login " + folder.resolve("data/admin.properties");
-    return TerminalRun.run((words + login + " -b " + broker.address(Listener.TCP)).split(" "));
+    return command(folder.resolve("data/admin.properties"), words);
+  }
+
+  private static String command(Path login, String words) {
+    return TerminalRun.run(
+        (words + " --login " + login + " -b " + broker.address(Listener.TCP)).split(" "));
+  }
+
+  private static String commandOf(String user, String words) throws IOException {
+    String login = "sasl.username=%s\nsasl.password=%s".formatted(user, PASSWORD);
+    return command(Files.writeString(folder.resolve("login"), login), words);
   }
 
   private static void create(String topic, int partitions, String... settings) throws Exception {
@@ -294,9 +317,102 @@ final class ConsolePromisesIT {
 
     // then
     page.awaitText("has changed since the preview");
-    page.awaitText("10 finished jobs");
+    assertThat(console.text("dialog")).contains("10 finished jobs");
     console.assertUsable("deletion of a queue");
     assertThat(broker.get("/v1/queues/bills-workers").getString("delayed")).isEqualTo("1");
+  }
+
+  @Test
+  void shouldPurgeOnlyThePreviewedJobs() throws Exception {
+    // given
+    create("flooded", 2);
+    write("flooded", 0, 10);
+    work("flooded", 1, "accept");
+    console.visit("#/groups/flooded-workers/records");
+    console.click("Purge all…");
+    confirmAfter("The queue will never deliver", "flooded-workers");
+
+    // when
+    write("flooded", 0, 3);
+    write("flooded", 1, 4);
+    console.click("Purge all records");
+
+    // then
+    console.awaitNoDialog();
+    assertThat(console.text("#said")).isEqualTo("9 records purged.");
+    assertThat(broker.get("/v1/queues/flooded-workers").getString("lag")).isEqualTo("7");
+  }
+
+  @Test
+  void shouldAskAgainBeforeItPurgesNewDeadLetters() throws Exception {
+    // given
+    create("dying", 1);
+    write("dying", 0, 6);
+    work("dying", 2, "reject");
+    console.visit("#/groups/dying-workers/dead");
+    console.click("Purge all…");
+    confirmAfter("The queue will never deliver", "dying-workers");
+
+    // when
+    work("dying", 3, "reject");
+    console.click("Purge all dead letters");
+
+    // then
+    page.awaitText("More jobs have failed");
+    assertThat(broker.get("/v1/queues/dying-workers").getString("deadLetters")).isEqualTo("5");
+    console.assertUsable("purge of new dead letters");
+    confirmAfter("never deliver 5 dead letters", "dying-workers");
+    work("dying", 1, "reject");
+    console.click("Purge them anyway");
+    page.awaitText("6 dead letters purged.");
+  }
+
+  @Test
+  void shouldPreviewTheResetOfAQueueForAUserWhoMayOnlyDescribeIt() throws Exception {
+    // given
+    scheduleAndWork("audited");
+    createUser("auditor", "describe audited", "describe group:audited-workers");
+
+    // when
+    String said =
+        commandOf("auditor", "group reset audited-workers --topic audited --to-earliest --dry-run");
+
+    // then
+    assertThat(said).contains("8 finished jobs run again");
+  }
+
+  @Test
+  void shouldTellACommandOfTopicsThatItsUserMayNotSee() throws Exception {
+    // given
+    scheduleAndWork("private");
+    command("group reset private-readers --to-earliest --topic private");
+    createUser("janitor", "delete group:private-*");
+    Map<String, String> login =
+        Map.of(
+            "bootstrap.servers",
+            broker.address(Listener.TCP),
+            "sasl.username",
+            "janitor",
+            "sasl.password",
+            PASSWORD);
+
+    // when // then
+    assertThat(commandOf("janitor", "queue list"))
+        .containsPattern("private-workers +\\(hidden\\) +0( +-){6}");
+    assertThat(commandOf("janitor", "queue describe private-workers"))
+        .contains("topics that you may not describe")
+        .doesNotContain("no worker has asked");
+    assertThat(commandOf("janitor", "queue describe private-workers --output json"))
+        .contains("\"lag\":null", "\"incomplete\":true");
+    try (AdminSession session = AdminSession.of(login)) {
+      for (String group : List.of("private-workers", "private-readers")) {
+        StringWriter shown = new StringWriter();
+        var declining = new ChangeQuestions(session.admin(), new PrintWriter(shown), _ -> true);
+        assertThatThrownBy(() -> GroupDeletion.run(session.admin(), group, Optional.of(declining)))
+            .hasMessageContaining("not confirmed");
+        assertThat(shown.toString()).contains("topics that you may not describe");
+      }
+    }
   }
 
   @Test

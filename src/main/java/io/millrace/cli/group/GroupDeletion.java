@@ -60,6 +60,12 @@ public final class GroupDeletion {
   }
 
   private static List<String> lines(ChangePreview preview, boolean isQueue) {
+    List<String> lines = new ArrayList<>(effects(preview, isQueue));
+    preview.warnings().forEach(warning -> lines.add("warning: " + Escapes.show(warning)));
+    return lines;
+  }
+
+  private static List<String> effects(ChangePreview preview, boolean isQueue) {
     String name = Escapes.show(preview.name());
     int partitions = preview.partitions().size();
     if (partitions == 0) {

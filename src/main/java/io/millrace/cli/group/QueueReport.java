@@ -17,17 +17,24 @@ import java.util.stream.Stream;
 /** The figures of queues as text. */
 public final class QueueReport {
   private static final String UNKNOWN = "-";
+  private static final String HIDDEN =
+      "it reads topics that you may not describe, which are left out";
 
   private QueueReport() {}
 
   public static List<String> list(List<QueueDescription> queues) {
     Table table = table("QUEUE", "TOPICS", "MEMBERS");
     for (QueueDescription queue : queues) {
+      List<String> topics = new ArrayList<>(queue.topics());
+      if (queue.hasHiddenTopics()) {
+        topics.add("(hidden)");
+      }
       row(
           table,
           queue.partitions(),
+          queue.hasHiddenTopics(),
           queue.group(),
-          queue.topics().isEmpty() ? UNKNOWN : String.join(",", queue.topics()),
+          topics.isEmpty() ? UNKNOWN : String.join(",", topics),
           queue.memberCount());
     }
     return table.lines();
@@ -44,7 +51,7 @@ public final class QueueReport {
     lines.addAll(settings(queue.settings()));
     lines.add("");
     if (queue.partitions().isEmpty()) {
-      lines.add("no worker has asked for records yet");
+      lines.add(queue.hasHiddenTopics() ? HIDDEN : "no worker has asked for records yet");
       return lines;
     }
     Table table = table("TOPIC", "PARTITION", "START", "END");
@@ -54,6 +61,7 @@ public final class QueueReport {
       row(
           table,
           List.of(each),
+          false,
           each.partition().topic(),
           each.partition().partition(),
           GroupReport.text(status.startOffset()),
@@ -63,6 +71,9 @@ public final class QueueReport {
     }
     lines.addAll(table.lines());
     lines.addAll(notes);
+    if (queue.hasHiddenTopics()) {
+      lines.add(HIDDEN);
+    }
     return lines;
   }
 
@@ -93,8 +104,13 @@ public final class QueueReport {
             .toArray(String[]::new));
   }
 
-  /** Records on their way to the dead-letter topic count as dead. */
-  private static void row(Table table, List<QueuePartition> partitions, Object... first) {
+  /**
+   * Records on their way to the dead-letter topic count as dead.
+   *
+   * @param isPartial whether some topics are left out, so that a zero says nothing
+   */
+  private static void row(
+      Table table, List<QueuePartition> partitions, boolean isPartial, Object... first) {
     boolean isKnown = partitions.stream().allMatch(QueuePartition::isKnown);
     ShareCounts counts = QueueDescription.countsOf(partitions);
     Stream<Object> figures =
@@ -107,8 +123,9 @@ public final class QueueReport {
                 ? UNKNOWN
                 : counts.deadLetters() + counts.moving(),
             counts.waiting() == 0 ? UNKNOWN : age(QueueDescription.behindMsOf(partitions)));
-    table.row(
-        Stream.concat(Stream.of(first), figures.map(each -> isKnown ? each : UNKNOWN)).toArray());
+    Stream<Object> shown =
+        figures.map(each -> !isKnown || (isPartial && each.equals(0L)) ? UNKNOWN : each);
+    table.row(Stream.concat(Stream.of(first), shown).toArray());
   }
 
   private static String age(long ms) {

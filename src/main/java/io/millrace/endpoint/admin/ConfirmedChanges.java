@@ -2,6 +2,7 @@ package io.millrace.endpoint.admin;
 
 import static io.millrace.model.ChangePreview.NO_OFFSET;
 import static io.millrace.model.access.Operation.DELETE;
+import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.GROUP;
 import static io.millrace.model.access.ResourceType.TOPIC;
@@ -42,7 +43,9 @@ import java.util.stream.IntStream;
  * <p>Threading: one event loop.
  */
 public final class ConfirmedChanges {
-  public static final Needs NEEDS =
+  public static final Needs TO_PREVIEW =
+      Needs.to(DELETE, TOPIC).and(DELETE, GROUP).and(DESCRIBE, GROUP).and(DESCRIBE, TOPIC);
+  public static final Needs TO_CONFIRM =
       Needs.to(DELETE, TOPIC).and(DELETE, GROUP).and(READ, GROUP).and(READ, TOPIC);
 
   /** The time that leaders have, which leaves a client's patience room for the estimate. */
@@ -61,19 +64,26 @@ public final class ConfirmedChanges {
   }
 
   /**
-   * Previews a change, with the rights that the change needs.
+   * Previews a change, with the rights that the change needs. For a reset, DESCRIBE is enough.
    *
    * @param offsets those of a reset; or the new log start offsets, with -1 for the end and none for
    *     all records
    */
   public Future<ChangePreview> preview(
       Action action, String name, Map<TopicPartition, Long> offsets) {
-    require(action, name);
+    if (action == Action.RESET_OFFSETS) {
+      access.require(DESCRIBE, GROUP, name);
+    } else {
+      require(action, name);
+    }
     return switch (action) {
       case DELETE_RECORDS -> ofTopic(action, name, offsets);
       case DELETE_TOPIC -> ofTopic(action, name, Map.of());
-      case RESET_OFFSETS -> effects.ofReset(name, offsets).map(seen -> ofGroup(action, name, seen));
-      case DELETE_GROUP -> effects.ofDeletion(name).map(seen -> ofGroup(action, name, seen));
+      case RESET_OFFSETS ->
+          effects
+              .ofReset(name, offsets)
+              .map(seen -> new ChangePreview(action, name, seen, List.of(), List.of()));
+      case DELETE_GROUP -> ofGroupDeletion(name);
     };
   }
 
@@ -103,8 +113,20 @@ public final class ConfirmedChanges {
     }
   }
 
-  private static ChangePreview ofGroup(Action action, String name, List<Seen> seen) {
-    return new ChangePreview(action, name, seen, List.of(), List.of());
+  private Future<ChangePreview> ofGroupDeletion(String name) {
+    Future<List<Seen>> seen = effects.ofDeletion(name);
+    Future<Boolean> hidden = effects.hasHiddenTopics(name);
+    String warning =
+        "'%s' also loses its progress in topics that you may not describe".formatted(name);
+    return Future.all(seen, hidden)
+        .map(
+            answered ->
+                new ChangePreview(
+                    Action.DELETE_GROUP,
+                    name,
+                    seen.result(),
+                    List.of(),
+                    hidden.result() ? List.of(warning) : List.of()));
   }
 
   private Future<ChangePreview> ofTopic(

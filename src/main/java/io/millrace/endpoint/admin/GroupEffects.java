@@ -56,7 +56,7 @@ final class GroupEffects {
     Map<TopicPartition, PartitionId> ids = new LinkedHashMap<>();
     to.forEach(
         (name, offset) -> {
-          TopicImage topic = access.requireTopic(Operation.READ, name.topic().value());
+          TopicImage topic = access.requireTopic(Operation.DESCRIBE, name.topic().value());
           ids.put(name, Topics.requirePartition(topic, name.partition()));
           if (offset < 0) {
             throw new StreamException(
@@ -188,6 +188,18 @@ final class GroupEffects {
                                                 forgotten(
                                                     each.partition(), each.offset(), Counts.NONE))
                                         .toList())));
+  }
+
+  /** Whether a deletion also forgets progress in topics that the client may not describe. */
+  Future<Boolean> hasHiddenTopics(String group) {
+    return groups.whileLeased(
+        groups
+            .find(group)
+            .compose(
+                found ->
+                    found.filter(each -> each.type() == GroupType.SHARE).isPresent()
+                        ? queues.hasHiddenTopics(group)
+                        : groups.hasHiddenTopics(group)));
   }
 
   private Future<List<Seen>> ofQueueDeletion(List<QueuePartition> figures) {

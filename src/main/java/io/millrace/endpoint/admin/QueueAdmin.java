@@ -96,16 +96,7 @@ public final class QueueAdmin {
             .transform(
                 asked -> {
                   if (asked.succeeded()) {
-                    Described found = asked.result();
-                    return figures(group)
-                        .map(
-                            all ->
-                                new QueueDescription(
-                                    group,
-                                    found.state().toString(),
-                                    found.members().size(),
-                                    settings,
-                                    all));
+                    return describe(group, asked.result(), settings);
                   }
                   return StreamException.of(asked.cause()).code() == ErrorCode.GROUP_ID_NOT_FOUND
                           && !settings.isEmpty()
@@ -114,6 +105,22 @@ public final class QueueAdmin {
                               group, QueueDescription.NOT_STARTED, 0, settings, List.of()))
                       : Future.failedFuture(asked.cause());
                 }));
+  }
+
+  private Future<QueueDescription> describe(
+      String group, Described found, Map<String, String> settings) {
+    Future<List<QueuePartition>> figures = figures(group);
+    Future<Boolean> hidden = hasHiddenTopics(group);
+    return Future.all(figures, hidden)
+        .map(
+            answered ->
+                new QueueDescription(
+                    group,
+                    found.state().toString(),
+                    found.members().size(),
+                    settings,
+                    figures.result(),
+                    hidden.result()));
   }
 
   /** The figures of a queue in the topics that the client may describe. */

@@ -13,26 +13,13 @@ import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.group.PartitionProgress;
 import io.millrace.model.share.QueueDescription;
+import io.millrace.model.share.QueueJson;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of groups; a figure that is not known is null. */
 final class GroupJson {
-  private static final List<String> TOTALS =
-      List.of(
-          "lag",
-          "behindMs",
-          "waiting",
-          "withheld",
-          "locked",
-          "delayed",
-          "moving",
-          "dead",
-          "deadLetters",
-          "goneDeadLetters");
-
   private GroupJson() {}
 
   static JsonObject of(GroupOverview overview, String member) {
@@ -64,10 +51,9 @@ final class GroupJson {
     return group;
   }
 
-  /** Marks totals that leave out some topics. They are lower bounds, so a zero says nothing. */
   static JsonObject withHiddenTopics(JsonObject group) {
-    TOTALS.stream().filter(name -> "0".equals(group.getValue(name))).forEach(group::putNull);
-    return group.put("incomplete", true);
+    QueueJson.markIncomplete(group.getMap());
+    return group;
   }
 
   static JsonObject of(GroupProgress progress) {

@@ -12,11 +12,9 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.share.DeadLetterAction;
-import io.millrace.model.share.QueueDescription;
 import io.millrace.model.share.QueueJson;
 import io.millrace.model.share.QueueRange;
 import io.millrace.model.share.ShareInspection;
-import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -68,20 +66,11 @@ final class QueueAdminRoutes implements HttpRoutes {
   }
 
   private void describe(RoutingContext context, ClientAccess access) {
-    QueueAdmin queues = new QueueAdmin(admin, access);
     JsonReply.answer(
         context,
-        queues
+        new QueueAdmin(admin, access)
             .describe(group(context))
-            .compose(
-                queue -> {
-                  JsonObject json = new JsonObject(QueueJson.of(queue));
-                  return queue.state().equals(QueueDescription.NOT_STARTED)
-                      ? Future.succeededFuture(json)
-                      : queues
-                          .hasHiddenTopics(queue.group())
-                          .map(hasAny -> hasAny ? GroupJson.withHiddenTopics(json) : json);
-                }));
+            .map(queue -> new JsonObject(QueueJson.of(queue))));
   }
 
   private void alter(RoutingContext context, ClientAccess access) {

@@ -12,14 +12,27 @@ import java.util.Map;
  * @param memberCount without workers over HTTP, which are no members
  * @param settings its own; none for a client that may not describe them
  * @param partitions by topic and number, of the topics that the client may describe
+ * @param hasHiddenTopics whether it also reads others, so that its totals are lower bounds; false
+ *     from a broker of 0.11.0
  */
 public record QueueDescription(
     String group,
     String state,
     int memberCount,
     Map<String, String> settings,
-    List<QueuePartition> partitions) {
+    List<QueuePartition> partitions,
+    boolean hasHiddenTopics) {
   public static final String NOT_STARTED = "NotStarted";
+
+  /** A queue without hidden topics. */
+  public QueueDescription(
+      String group,
+      String state,
+      int memberCount,
+      Map<String, String> settings,
+      List<QueuePartition> partitions) {
+    this(group, state, memberCount, settings, partitions, false);
+  }
 
   /**
    * Whether the totals are known: a partition that does not answer may hold any number of records.

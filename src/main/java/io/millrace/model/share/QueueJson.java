@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * not known is null.
  */
 public final class QueueJson {
+  private static final List<String> TOTALS = List.copyOf(totals(List.of()).keySet());
+
   private QueueJson() {}
 
   public static Map<String, @Nullable Object> of(QueueDescription queue) {
@@ -22,7 +24,16 @@ public final class QueueJson {
     json.put("memberCount", queue.memberCount());
     json.put("settings", queue.settings());
     json.putAll(figures(queue.partitions()));
+    if (queue.hasHiddenTopics()) {
+      markIncomplete(json);
+    }
     return json;
+  }
+
+  /** Marks totals that leave out some topics. They are lower bounds, so a zero says nothing. */
+  public static void markIncomplete(Map<String, @Nullable Object> json) {
+    TOTALS.forEach(name -> json.replace(name, "0", null));
+    json.put("incomplete", true);
   }
 
   /** The totals, and the figures of each partition. */

@@ -447,7 +447,7 @@ public enum MessageType {
   DESCRIBE_QUEUE(DescribeQueue.class, 0xf7bf37dc41351f62L),
   QUEUE_DESCRIBED(QueueDescribed.class, 0xaae16917e35611bbL),
   COUNT_QUEUE(CountQueue.class, 0x4ca66a858c11b5dfL),
-  QUEUE_COUNTED(QueueCounted.class, 0x14efba604fe9df57L),
+  QUEUE_COUNTED(QueueCounted.class, 0x258fd8cad527fd49L),
   PEEK_QUEUE(PeekQueue.class, 0x7a3d3ddf57a7f0f4L),
   PURGE_QUEUE(PurgeQueue.class, 0xfbc94d2dc1bd646bL),
   HANDLE_DEAD_LETTERS(HandleDeadLetters.class, 0x77196af17d44d290L),

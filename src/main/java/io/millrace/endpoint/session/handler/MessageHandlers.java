@@ -300,8 +300,8 @@ public final class MessageHandlers implements MessageDispatcher {
     add(SplitTopic.class, SplitAdmin.NEEDS, TopicHandlers::splitTopic);
     add(DescribeSplits.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeSplits);
     add(DescribeTopicLoads.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeTopicLoads);
-    add(PreviewChange.class, ConfirmedChanges.NEEDS, PreviewHandlers::change);
-    add(ConfirmChange.class, ConfirmedChanges.NEEDS, PreviewHandlers::confirm);
+    add(PreviewChange.class, ConfirmedChanges.TO_PREVIEW, PreviewHandlers::change);
+    add(ConfirmChange.class, ConfirmedChanges.TO_CONFIRM, PreviewHandlers::confirm);
   }
 
   private void addKeys() {

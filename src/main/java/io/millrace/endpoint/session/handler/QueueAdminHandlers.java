@@ -54,7 +54,8 @@ final class QueueAdminHandlers {
               queue.settings(),
               QueueEntries.of(queue.partitions()),
               counts.stream().map(ShareCounts::deadLetters).toList(),
-              counts.stream().map(ShareCounts::goneDeadLetters).toList());
+              counts.stream().map(ShareCounts::goneDeadLetters).toList(),
+              queue.hasHiddenTopics());
         });
   }
 
