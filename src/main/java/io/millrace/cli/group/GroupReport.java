@@ -144,7 +144,7 @@ public record GroupReport(GroupDetails details, List<GroupOffset> offsets) {
       lines.addAll(members().lines());
     }
     if (offsets.isEmpty()) {
-      lines.add("no positions");
+      lines.add("no positions in topics that you may see");
     } else {
       lines.addAll(partitions().lines());
     }

@@ -72,7 +72,7 @@ class GroupReportTest {
             "group quiet, classic, Empty, epoch 0",
             "last rebalance: none",
             "no members",
-            "no positions");
+            "no positions in topics that you may see");
   }
 
   @Test
