@@ -7,6 +7,7 @@
   <version>1</version>
   <packaging>pom</packaging>
   <properties>
+    <!-- The Kafka connector that scripts/compat/transactions runs is built for 2.2. -->
     <flink.version>2.2.1</flink.version>
   </properties>
   <dependencies>
@@ -18,6 +19,7 @@
       <groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>4.4.0</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- Kafka Connect and MirrorMaker 2 have the versions that their scripts run, and that the manual calls tested. -->
     <dependency>
       <groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>4.3.1</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -58,6 +60,7 @@
       <groupId>org.apache.flink</groupId><artifactId>flink-table-common</artifactId><version>${flink.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- The Bouncy Castle of 2.27.0 does not resolve. -->
     <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.26.4</version></dependency>
     <dependency>
       <groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId><version>5.5.1</version>

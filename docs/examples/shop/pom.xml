@@ -8,7 +8,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
   </properties>
 
   <!-- One version of JUnit, also for vertx-junit5. -->
@@ -40,6 +40,8 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
       <version>${vertx.version}</version>
+      <!-- For the event-bus bridge over SockJS, which is not used. -->
+      <exclusions><exclusion><groupId>io.vertx</groupId><artifactId>vertx-bridge-common</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
