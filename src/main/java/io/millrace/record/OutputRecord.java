@@ -56,20 +56,25 @@ public record OutputRecord(
             value);
   }
 
+  /** As above, with a copy of the reader's present value. */
+  public static @Nullable OutputRecord of(RecordReader record) {
+    ByteBuffer value = record.value();
+    if (value == null) {
+      return null;
+    }
+    ByteBuffer copy = Buffers.copy(value);
+    Map<String, String> headers = new HashMap<>();
+    for (RecordHeader header : record.headers()) {
+      ByteBuffer text = Objects.requireNonNullElse(header.value(), NO_VALUE);
+      headers.put(header.key(), new String(Buffers.toArray(text), StandardCharsets.UTF_8));
+    }
+    return of(record.offset(), headers, copy);
+  }
+
   /** As above, for the first record of a batch. */
   public static @Nullable OutputRecord firstOf(ByteBuffer batch) {
     try (RecordReader record = RecordReader.of(batch, 0, Long.MAX_VALUE)) {
-      ByteBuffer value = record.advance() ? record.value() : null;
-      if (value == null) {
-        return null;
-      }
-      ByteBuffer copy = Buffers.copy(value);
-      Map<String, String> headers = new HashMap<>();
-      for (RecordHeader header : record.headers()) {
-        ByteBuffer text = Objects.requireNonNullElse(header.value(), NO_VALUE);
-        headers.put(header.key(), StandardCharsets.UTF_8.decode(text.duplicate()).toString());
-      }
-      return of(record.offset(), headers, copy);
+      return record.advance() ? of(record) : null;
     }
   }
 

@@ -9,25 +9,25 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.OutputEvents;
+import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeOutput;
 import io.millrace.record.OutputRecord;
+import io.millrace.record.RecordSlice;
+import io.millrace.record.StoredRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +65,9 @@ public final class OutputSubscription implements OpenStream {
   /** Null unless the client has come by URL. */
   private final @Nullable OutputText text;
 
+  /** The beginning of a batch that comes in several messages; null between batches. */
+  private @Nullable ByteBuf parts;
+
   private ErrorCode lastError = ErrorCode.UNKNOWN_SERVER_ERROR;
   private long lookupNanos;
   private boolean isClosed;
@@ -78,7 +81,7 @@ public final class OutputSubscription implements OpenStream {
     this.follower = new OutputFollower(asked, this::send);
     this.text = session.urlOptions() == null ? null : new OutputText(session.transport(), asked);
     this.inner =
-        new StreamSession(loop, new Receiver(), WireFormat.JSON, session.access, session.peer());
+        new StreamSession(loop, new Receiver(), WireFormat.AVRO, session.access, session.peer());
     inner.urlOptions = optionsOf(loop);
     inner.toOpen(session.origin().clientId(), List.of());
     this.waitEndNanos = loop.inMs(asked.getWaitMs());
@@ -208,49 +211,48 @@ public final class OutputSubscription implements OpenStream {
             });
   }
 
-  private void onMessage(JsonObject message) {
-    switch (message.getString("type")) {
-      case "records" -> {
-        lookupNanos = loop.inMs(SILENCE_MS);
-        JsonArray records = message.getJsonArray("records");
-        for (int i = 0; i < records.size(); i++) {
-          onRecord(records.getJsonObject(i));
-        }
-        follower.flush();
-      }
-      case "gap" -> {
-        switch (message.getString("cause")) {
-          case "retention" -> follower.onRemoved(Long.parseLong(message.getString("toOffset")));
+  private void onMessage(SpecificRecord message) {
+    switch (message) {
+      case Records records -> onRecords(records);
+      case Gap gap -> {
+        switch (gap.getCause()) {
+          case "retention" -> follower.onRemoved(gap.getToOffset());
           case "truncation" -> follower.onRemoved(Long.MAX_VALUE);
           case "deleted" -> fail(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topic was deleted");
           default -> {} // The sequence tells whether a corrupt batch was this output's.
         }
       }
       // If the subscription cannot continue, the inner session is closed next.
-      case "error" -> lastError = ErrorCode.of(message.getInteger("code"));
+      case io.millrace.protocol.stream.message.Error error ->
+          lastError = ErrorCode.of(error.getCode());
       default -> {} // The positions of a subscription mean nothing to this client.
     }
   }
 
-  private void onRecord(JsonObject json) {
-    long offset = Long.parseLong(json.getString("offset"));
-    Map<String, String> headers = new HashMap<>();
-    JsonArray listed = json.getJsonArray("headers", JsonArray.of());
-    for (int i = 0; i < listed.size(); i++) {
-      JsonObject header = listed.getJsonObject(i);
-      headers.put(header.getString("name"), header.getString("value"));
+  private void onRecords(Records message) {
+    lookupNanos = loop.inMs(SILENCE_MS);
+    ByteBuffer batches = message.getBatches();
+    if (parts != null || message.getMore()) {
+      parts = (parts == null ? Unpooled.buffer() : parts).writeBytes(batches);
+      if (message.getMore()) {
+        return;
+      }
+      batches = parts.nioBuffer();
+      parts = null;
     }
-    String value = json.getString("value");
-    byte[] bytes =
-        value != null
-            ? value.getBytes(StandardCharsets.UTF_8)
-            : Base64.getDecoder().decode(json.getString("valueBase64", ""));
-    OutputRecord record = OutputRecord.of(offset, headers, ByteBuffer.wrap(bytes));
-    if (record == null) {
-      follower.onRemoved(offset);
-    } else {
-      follower.onRecord(record);
+    // The filter has built these batches, and compresses none.
+    try (StoredRecords records = new StoredRecords(batches, message.getFirstOffset(), 0, 0)) {
+      for (; records.hasMore(); records.skip()) {
+        records.requireUndamaged();
+        OutputRecord record = OutputRecord.of(records.current());
+        if (record == null) {
+          follower.onRemoved(records.current().offset());
+        } else {
+          follower.onRecord(record);
+        }
+      }
     }
+    follower.flush();
   }
 
   private void send(OutputEvents events) {
@@ -303,7 +305,7 @@ public final class OutputSubscription implements OpenStream {
   @Override
   public long countHeap() {
     inner.streams().sweep();
-    return HEAP_BYTES + 2L * output.key().remaining();
+    return HEAP_BYTES + 2L * output.key().remaining() + (parts == null ? 0 : parts.capacity());
   }
 
   @Override
@@ -348,10 +350,26 @@ public final class OutputSubscription implements OpenStream {
 
     @Override
     public void write(ByteBuf frame) {
-      String json = frame.toString(StandardCharsets.UTF_8);
-      frame.release();
-      if (!isClosed) {
-        onMessage(new JsonObject(json));
+      try {
+        if (!isClosed) {
+          onMessage(loop.codec().decode(WireFormat.AVRO, frame.nioBuffer()));
+        }
+      } finally {
+        frame.release();
+      }
+    }
+
+    @Override
+    public void write(ByteBuf head, RecordSlice slice, int position, int sizeBytes) {
+      try {
+        head.ensureWritable(sizeBytes);
+        slice.readFully(head.nioBuffer(head.writerIndex(), sizeBytes), position);
+        write(head.writerIndex(head.writerIndex() + sizeBytes).retain());
+      } catch (IOException e) {
+        fail(ErrorCode.UNKNOWN_SERVER_ERROR, "cannot read the output's records: " + e.getMessage());
+      } finally {
+        head.release();
+        slice.release();
       }
     }
 

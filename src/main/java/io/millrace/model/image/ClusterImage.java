@@ -522,6 +522,11 @@ public final class ClusterImage {
         .isPresent();
   }
 
+  /** Whether a topic exists and has {@code output.enable}. */
+  public boolean hasOutputs(TopicId id) {
+    return topic(id).filter(topic -> topic.settings().get(TopicSettings.OUTPUT_ENABLE)).isPresent();
+  }
+
   /** See {@link TopicSplits#ancestorsOf}; none for an unknown partition. */
   public List<TopicSplits.Boundary> ancestorsOf(PartitionId id) {
     return topic(id.topicId())

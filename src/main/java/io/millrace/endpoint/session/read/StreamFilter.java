@@ -16,6 +16,7 @@ import io.millrace.endpoint.session.tail.TailClient;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.filter.RowChanges;
+import io.millrace.model.OffsetResult;
 import io.millrace.model.keys.KeyHint;
 import io.millrace.record.IndexedRead;
 import io.millrace.record.ReadResult;
@@ -37,6 +38,8 @@ import java.util.function.Supplier;
  * <p>Threading: its session's.
  */
 final class StreamFilter {
+  private static final long NEAR_OFFSETS = 8_192;
+
   private final SharedFilters.Filter shared;
 
   private final RecordStream stream;
@@ -112,13 +115,28 @@ final class StreamFilter {
         && (latest == null ? isCrowded || isNearEnd : latest.isLevel() && isNearEnd);
   }
 
-  /** Whether a shared scan can read for the cursor without a look at its next records. */
+  /**
+   * Whether a shared scan can read for the cursor without a look at its next records. The readers
+   * of outputs mostly start near the end, where the index lists nothing yet.
+   */
   boolean canShare(StreamCursor cursor) {
     return !cursor.scansAlone()
         && !cursor.isInFirstPass()
         && cursor.latestRows() == null
-        && !hints.isIndexed(cursor.partition())
+        && (!hints.isIndexed(cursor.partition())
+            || loop.image().hasOutputs(cursor.partition().topicId()))
         && !stream.skips(cursor);
+  }
+
+  /**
+   * Whether a cursor is outside the log, or so far behind that an index serves it better than a
+   * shared scan.
+   */
+  boolean needsOwnRead(StreamCursor cursor, OffsetResult end) {
+    long backlog = end.offset() - cursor.position();
+    return cursor.position() < end.logStartOffset()
+        || backlog < 0
+        || (backlog > NEAR_OFFSETS && hints.isIndexed(cursor.partition()));
   }
 
   /**

@@ -216,7 +216,7 @@ final class StreamReader {
               for (int i = 0; i < cursors.size(); i++) {
                 StreamCursor cursor = cursors.get(i);
                 if (cursor.isIn(BEHIND) && ends.succeeded()) {
-                  share(cursor, ends.result().get(i));
+                  share(cursor, filter, ends.result().get(i));
                 } else {
                   cursor.scanAlone(true); // Its own read reports the failure.
                 }
@@ -259,12 +259,12 @@ final class StreamReader {
     return hasServed;
   }
 
-  private void share(StreamCursor cursor, OffsetResult end) {
+  private void share(StreamCursor cursor, StreamFilter filter, OffsetResult end) {
     if (end.error() != ErrorCode.NONE) {
       failures.onFailure(cursor, ReadResult.failed(end.error(), end.reason()));
     } else if (cursor.precedes(end.leaderEpoch())) {
       failures.compare(cursor, end.leaderEpoch());
-    } else if (cursor.position() < end.logStartOffset() || cursor.position() > end.offset()) {
+    } else if (filter.needsOwnRead(cursor, end)) {
       cursor.scanAlone(true);
     } else {
       cursor.onAnswered(end.leaderEpoch(), end.offset());

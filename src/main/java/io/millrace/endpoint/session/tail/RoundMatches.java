@@ -97,6 +97,11 @@ final class RoundMatches {
     }
   }
 
+  /** The number of audiences that wait for their matches. */
+  int audiences() {
+    return byAudience.size();
+  }
+
   private Matches of(QueryIndex.Audience audience) {
     return byAudience.computeIfAbsent(audience, Matches::new);
   }

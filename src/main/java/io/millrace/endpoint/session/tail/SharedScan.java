@@ -50,6 +50,14 @@ public final class SharedScan implements StreamCursor.SharedReader {
 
   private static final int RETRY_MS = 100;
 
+  /**
+   * A round may match for one more step for so many audiences that have matches. Each of them costs
+   * a message, so a scan that is behind catches up only if its messages grow.
+   */
+  private static final int AUDIENCES_PER_STEP = 8;
+
+  private static final int MAX_ROUND_STEPS = 32;
+
   final KeyReaders.Topic keyReaders;
 
   private final SessionLoop loop;
@@ -80,6 +88,14 @@ public final class SharedScan implements StreamCursor.SharedReader {
   private @Nullable ScanBlock block;
   private @Nullable Slot lastSlot;
   private boolean isDismissing;
+
+  /** Whether the round matches more records before it hands any out. */
+  private boolean isRoundOpen;
+
+  private int roundSteps;
+
+  /** The size of the round's values, which its matches may keep on the heap. */
+  private long roundBytes;
 
   /** Its permit among the passes, which lasts for one block. */
   private @Nullable Promise<Void> permit;
@@ -213,11 +229,15 @@ public final class SharedScan implements StreamCursor.SharedReader {
 
   /** Returns false if it has to wait. */
   private boolean step() {
-    if (recipients.matches.handOutNext(
+    if (block != null && isRoundOpen) {
+      return scan(block);
+    } else if (recipients.matches.handOutNext(
         loop.services().crowdLimits().readersPerStep(), this::deliver)) {
       return true;
     }
     position = scanned;
+    roundSteps = 0;
+    roundBytes = 0;
     ScanBlock current = block;
     if (current == null) {
       readNext();
@@ -334,7 +354,7 @@ public final class SharedScan implements StreamCursor.SharedReader {
     return isLive ? Priority.LIVE : Priority.BACKLOG;
   }
 
-  /** Matches the records of one round; false if it has to wait for a schema. */
+  /** Matches records for one step of a round; false if it has to wait for a schema. */
   private boolean scan(ScanBlock current) {
     StoredRecords records = current.records();
     RecordSchemas.View schemas = loop.schemas().sharedView();
@@ -350,16 +370,25 @@ public final class SharedScan implements StreamCursor.SharedReader {
     if (!loop.schemas().viewOf(key.topic()).covers(schemas)) {
       dismiss(recipient -> !recipient.client().maySee(schemas), true);
     }
+    isRoundOpen = obstacle == null && !closed && mayGrow(current);
     if (obstacle != null) {
       awaitSchemas(current, obstacle);
     }
     return obstacle == null;
   }
 
+  private boolean mayGrow(ScanBlock current) {
+    int allowedSteps = 1 + recipients.matches.audiences() / AUDIENCES_PER_STEP;
+    return ++roundSteps < Math.min(allowedSteps, MAX_ROUND_STEPS)
+        && roundBytes < Scan.BLOCK_BYTES
+        && isInRound(current);
+  }
+
   private void match(ScanBlock current, ContentDecoder decoder) {
     StoredRecords records = current.records();
     for (boolean hasTime = true; hasTime && isInRound(current); records.skip()) {
       recipients.match(records.current(), decoder);
+      roundBytes += Math.max(0, records.current().valueSizeBytes());
       hasTime = loop.scheduler().hasTime();
     }
   }

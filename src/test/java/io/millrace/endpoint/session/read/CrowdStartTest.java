@@ -21,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -128,9 +129,14 @@ final class CrowdStartTest {
     unanswered.forEach(Runnable::run);
   }
 
-  @Test
-  void shouldReadABacklogOnceForThoseThatWaitedTogether() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldReadABacklogOnceForThoseThatWaitedTogether(boolean hasOutputs) {
     // given
+    broker.removeTopic("t");
+    String isOn = Boolean.toString(hasOutputs);
+    TopicImage topic =
+        broker.topic("t", 1, Map.of("output.enable", isOn, "key.history.enable", isOn));
     broker.appendKeyed(
         topic, 0, IntStream.range(0, 40).mapToObj(i -> "k" + i + "=v").toArray(String[]::new));
     ArrayDeque<Promise<Void>> admitted = new ArrayDeque<>();

@@ -7,6 +7,7 @@ import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -60,9 +61,37 @@ final class FilteredCrowdTest {
     assertThat(one.all()).hasSize(300 * recordsPerMs);
   }
 
+  @Test
+  void shouldSendLargerMessagesWhenManyKeyReadersAreBehind() {
+    // given
+    List<String> keys = IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
+    List<FilteredReader> readers = keys.stream().map(this::reader).toList();
+    fixture.tasks.runAll();
+    readers.forEach(FilteredReader::read);
+    List<String> records =
+        IntStream.range(0, 2_000).mapToObj(i -> keys.get(i % 200) + "=" + i).toList();
+
+    // when
+    fixture.nanosPerLook = 10_000; // A step matches 100 records.
+    fixture.broker.appendKeyed(topic, 0, records.toArray(String[]::new));
+    fixture.tasks.runAll();
+
+    // then
+    for (int i = 0; i < keys.size(); i++) {
+      String start = keys.get(i) + "=";
+      assertThat(readers.get(i).client.transport.frames).hasSizeLessThanOrEqualTo(2);
+      assertThat(readers.get(i).all())
+          .isEqualTo(records.stream().filter(one -> one.startsWith(start)).toList());
+    }
+  }
+
   private FilteredReader reader() {
+    return reader("k");
+  }
+
+  private FilteredReader reader(String key) {
     return new FilteredReader(
-        fixture.another(), FilteredReader.subscription("latest", "key = 'k'"));
+        fixture.another(), FilteredReader.subscription("latest", "key = '" + key + "'"));
   }
 
   private static boolean isTold(FilteredReader reader) {
