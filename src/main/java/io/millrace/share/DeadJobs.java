@@ -3,6 +3,7 @@ package io.millrace.share;
 import io.millrace.model.collection.Buffers;
 import io.millrace.model.config.OutputTopics;
 import io.millrace.model.share.DeadLetterCause;
+import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.RecordReader;
@@ -15,7 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The first few of the records that become dead letters, for the end of their outputs.
+ * The first few of the records that become dead letters or were purged, for the end of their
+ * outputs.
  *
  * @param reasons the cause of death for each key. It leaves out the worker's text, since end users
  *     read outputs
@@ -44,8 +46,7 @@ record DeadJobs(Map<ByteBuffer, String> reasons, List<Run> runs) {
               && run.getValue().lastOffset() >= record.offset()
               && key != null
               && OutputTopics.isKey(key)) {
-            DeadLetterCause cause = DeadLetterCause.of(run.getValue().dueMs()).orElseThrow();
-            reasons.put(Buffers.copy(key), cause.sentence());
+            reasons.put(Buffers.copy(key), causeOf(run.getValue()));
           }
           if (reasons.size() == MAX_KEYS) {
             return new DeadJobs(reasons, upTo(record.offset(), moving));
@@ -54,6 +55,12 @@ record DeadJobs(Map<ByteBuffer, String> reasons, List<Run> runs) {
       }
     }
     return new DeadJobs(reasons, upTo(batches.getLast().lastOffset(), moving));
+  }
+
+  private static String causeOf(Run run) {
+    return run.state() == RecordState.MOVING
+        ? DeadLetterCause.of(run.dueMs()).orElseThrow().sentence()
+        : "the job was purged";
   }
 
   private static List<Run> upTo(long lastOffset, List<Run> runs) {

@@ -15,11 +15,13 @@ import io.millrace.model.share.ShareObstacle;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class DeadLetterMover {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
   private static final int MAX_RECORDS = 2_000;
+  private static final int MAX_PURGED_RUNS = 100_000;
   private static final int READ_BYTES = 1 << 20;
   private static final long RETRY_MS = 1_000;
 
@@ -46,6 +49,9 @@ final class DeadLetterMover {
 
   /** The records whose outputs are ended already, if their copy has failed. */
   private List<Run> withoutOutputs = List.of();
+
+  /** The purged jobs whose outputs are not ended yet, in the order of their offsets. */
+  private List<Run> purged = List.of();
 
   private long retryNanos;
 
@@ -74,17 +80,72 @@ final class DeadLetterMover {
   /** Moves the next dead letters, if there are any and it is time. */
   void run() {
     Runs runs = partition.backlog().runs();
-    if (isMoving || runs.count(RecordState.MOVING) == 0 || !context.hasPassed(retryNanos)) {
+    boolean hasWork = runs.count(RecordState.MOVING) > 0 || !purged.isEmpty();
+    if (isMoving || !hasWork || !context.hasPassed(retryNanos)) {
       return;
     }
     isMoving = true;
     List<Run> moving = runs.find(RecordState.MOVING, 0, Runs.NONE, MAX_RECORDS);
     writer.whenWritten(
         failure -> {
-          if (failure == null) {
+          if (failure == null && moving.isEmpty()) {
+            endOutputsOfPurged();
+          } else if (failure == null) {
             endOutputs(moving);
           }
         });
+  }
+
+  /**
+   * Purges as {@link SharePartition#purge} does, and ends the outputs of the jobs that have run.
+   */
+  long purge(long first, long last) {
+    if (outputTopics(context, groupId).isEmpty()) {
+      return partition.purge(first, last);
+    }
+    Runs runs = partition.backlog().runs();
+    List<Run> begun =
+        Stream.of(RecordState.DELAYED, RecordState.AVAILABLE)
+            .flatMap(state -> runs.find(state, first, last, MAX_PURGED_RUNS).stream())
+            .filter(run -> run.state() == RecordState.DELAYED || run.deliveryCount() > 0)
+            .toList();
+    long count = partition.purge(first, last);
+    purged =
+        Stream.concat(purged.stream(), begun.stream())
+            .limit(MAX_PURGED_RUNS)
+            .sorted(Comparator.comparingLong(Run::firstOffset))
+            .toList();
+    return count;
+  }
+
+  private void endOutputsOfPurged() {
+    List<TopicImage> topics = outputTopics(context, groupId);
+    long logStart = log.end(Isolation.UNCOMMITTED).logStartOffset();
+    purged = topics.isEmpty() ? List.of() : without(purged, 0, logStart - 1);
+    if (purged.isEmpty()) {
+      done();
+      return;
+    }
+    List<Run> next = purged.stream().limit(MAX_RECORDS).toList();
+    endOutputs(
+        topics,
+        next,
+        ended -> {
+          purged = without(purged, ended.getFirst().firstOffset(), ended.getLast().lastOffset());
+          done();
+        });
+  }
+
+  /** The runs without these offsets. No run may lie on both sides of them. */
+  private static List<Run> without(List<Run> runs, long first, long last) {
+    return runs.stream()
+        .filter(run -> run.firstOffset() < first || run.lastOffset() > last)
+        .map(
+            run ->
+                run.firstOffset() < first
+                    ? run
+                    : run.of(Math.max(run.firstOffset(), last + 1), run.lastOffset()))
+        .toList();
   }
 
   private static List<TopicImage> outputTopics(ShareContext context, String groupId) {
@@ -100,8 +161,19 @@ final class DeadLetterMover {
       move(topics.isEmpty() ? moving : withoutOutputs);
       return;
     }
-    long first = moving.getFirst().firstOffset();
-    long last = moving.getLast().lastOffset();
+    endOutputs(
+        topics,
+        moving,
+        ended -> {
+          withoutOutputs = ended;
+          move(ended);
+        });
+  }
+
+  /** Ends the outputs of the first few of these jobs, and passes those jobs on. */
+  private void endOutputs(List<TopicImage> topics, List<Run> runs, Consumer<List<Run>> then) {
+    long first = runs.getFirst().firstOffset();
+    long last = runs.getLast().lastOffset();
     log.read(
         first,
         last,
@@ -115,11 +187,10 @@ final class DeadLetterMover {
           long budgetBytes = context.decompressionBudgetBytes();
           context.run(
               () ->
-                  DeadJobs.of(
-                      slice, Batch.of(result, slice, last, READ_BYTES), moving, budgetBytes),
+                  DeadJobs.of(slice, Batch.of(result, slice, last, READ_BYTES), runs, budgetBytes),
               jobs -> {
                 slice.release();
-                endOutputs(topics, jobs);
+                endOutputs(topics, jobs, then);
               },
               cause -> {
                 slice.release();
@@ -128,7 +199,7 @@ final class DeadLetterMover {
         });
   }
 
-  private void endOutputs(List<TopicImage> topics, DeadJobs jobs) {
+  private void endOutputs(List<TopicImage> topics, DeadJobs jobs, Consumer<List<Run>> then) {
     context
         .peers()
         .failOutputs(
@@ -138,8 +209,7 @@ final class DeadLetterMover {
               if (error.isError()) {
                 failed("cannot end the outputs of dead letters: " + error.reason());
               } else {
-                withoutOutputs = jobs.runs();
-                move(jobs.runs());
+                then.accept(jobs.runs());
               }
             });
   }

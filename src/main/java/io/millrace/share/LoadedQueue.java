@@ -227,7 +227,7 @@ final class LoadedQueue implements StateWriter.Listener {
     try {
       purged =
           inspection.purges()
-              ? partition.purge(
+              ? mover.purge(
                   inspection.firstOffset(), Math.min(inspection.lastOffset(), end.offset() - 1))
               : 0;
     } catch (StreamException e) {

@@ -255,6 +255,33 @@ final class OutputsIT {
   }
 
   @Test
+  void shouldFailTheOutputOfAPurgedJobThatHasRun() throws Exception {
+    // given
+    queue("p");
+    submit("p", "postponed", "running");
+    Page page = new Page("p-out", "postponed");
+    try (BlockingQueueWorker worker = BlockingQueueWorker.open(worker("p"))) {
+      worker.subscribe(List.of("p"));
+      List<QueueRecord> jobs = new ArrayList<>();
+      Await.until(
+          "both jobs are delivered",
+          () -> jobs.addAll(worker.poll(Duration.ofMillis(200))) && jobs.size() == 2);
+      await(await(writers.reactive().open("p-out", jobs.getFirst())).append("one"));
+      BlockingOutputs.Writer running = writers.open("p-out", jobs.getLast());
+      await(jobs.getFirst().postpone(Duration.ofHours(1)));
+      page.awaitText("one");
+
+      // when
+      TerminalRun.run("queue", "purge", "p", "--all", "-b", nodes.address(1, Listener.TCP));
+
+      // then
+      assertThat(page.end()).isEqualTo("failed the job was purged: one");
+      running.finish("done");
+    }
+    assertThat(readers.awaitEnd("p-out", "running", WAIT).valueText()).isEqualTo("done");
+  }
+
+  @Test
   void shouldBeginANewAttemptForARequeuedAndForAResetJob() throws Exception {
     // given
     queue("c");
@@ -341,7 +368,7 @@ final class OutputsIT {
   void shouldWriteOverHttpAndResumeServerSentEvents() throws Exception {
     // given
     String url = "/v1/topics/answers/outputs/%C3%A4nn//3";
-    String epoch = http.call("PUT", url, JsonObject.of()).getString("epoch");
+    String epoch = new JsonObject(http.text("PUT", url)).getString("epoch");
     JsonObject write =
         JsonObject.of(
             "epoch",

@@ -55,7 +55,7 @@ final class OutputRoutes implements HttpRoutes {
         .at(OutputUrl.ROUTE)
         .on(HttpMethod.GET, Needs.to(READ, TOPIC), OutputRoutes::head)
         .checkingItself(OutputUrl.PARAMETERS)
-        .on(HttpMethod.PUT, OutputWrites.TO_OPEN, bodies.json(LIMIT), this::open)
+        .on(HttpMethod.PUT, OutputWrites.TO_OPEN, bodies.optionalJson(LIMIT), this::open)
         .on(HttpMethod.POST, Needs.to(WRITE, TOPIC), bodies.json(LIMIT), this::write)
         .on(HttpMethod.DELETE, Needs.to(CANCEL, TOPIC), this::cancel)
         .end();

@@ -4,6 +4,7 @@ import io.millrace.bus.MemoryBudget;
 import io.millrace.endpoint.IncomingRequests;
 import io.netty.buffer.ByteBufAllocator;
 import io.vertx.core.Handler;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 
@@ -31,5 +32,18 @@ public record RequestBodies(
   /** A {@link #reader} that accepts only JSON. */
   Handler<RoutingContext> json(BodyLimit limit) {
     return reader(List.of(MediaTypes.JSON), limit);
+  }
+
+  /**
+   * The same for a PUT whose body is optional, and which may therefore name no type. A POST must
+   * name one, or any page could send it without a preflight.
+   */
+  Handler<RoutingContext> optionalJson(BodyLimit limit) {
+    Handler<RoutingContext> typed = json(limit);
+    BodyReader untyped = new BodyReader(this, limit);
+    return context -> {
+      boolean hasType = context.request().headers().contains(HttpHeaders.CONTENT_TYPE);
+      (hasType ? typed : untyped).handle(context);
+    };
   }
 }
