@@ -152,6 +152,9 @@ class HttpAccessIT {
     if (path.endsWith("/records")) {
       return record;
     }
+    if (path.contains("/outputs/")) {
+      return "{\"epoch\":0,\"sequence\":0,\"pieces\":[\"p\"]}";
+    }
     if (path.endsWith("/erasures")) {
       return "{\"key\":\"k\"}";
     }
