@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.OutputState;
+import io.millrace.model.StreamException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
