@@ -2,6 +2,7 @@ package io.millrace.endpoint.kafka;
 
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionVersion;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -66,9 +67,30 @@ final class RawTransactionalProducer implements AutoCloseable {
     client.close();
   }
 
+  /** Repeats a request while the last transaction's markers are being written, as clients do. */
   private ApiMessage ask(ApiMessageType api, int version, ApiMessage request) throws IOException {
-    client.send(api, version, ++correlationId, request);
-    return client.receive(api, version, correlationId);
+    long deadlineNanos = System.nanoTime() + Await.LIMIT.toNanos();
+    ApiMessage answer;
+    do {
+      client.send(api, version, ++correlationId, request);
+      answer = client.receive(api, version, correlationId);
+    } while (awaitsMarkers(answer) && System.nanoTime() - deadlineNanos < 0);
+    return answer;
+  }
+
+  /** The coordinator answers so after a wait of its own. */
+  private static boolean awaitsMarkers(ApiMessage answer) {
+    short concurrent = Errors.CONCURRENT_TRANSACTIONS.code();
+    return switch (answer) {
+      case EndTxnResponseData end -> end.errorCode() == concurrent;
+      case AddPartitionsToTxnResponseData added ->
+          added.resultsByTopicV3AndBelow().find(TOPIC).resultsByPartition().stream()
+              .anyMatch(one -> one.partitionErrorCode() == concurrent);
+      case ProduceResponseData produced ->
+          produced.responses().iterator().next().partitionResponses().stream()
+              .anyMatch(one -> String.valueOf(one.errorMessage()).contains("still being written"));
+      default -> false;
+    };
   }
 
   private short epoch() {
