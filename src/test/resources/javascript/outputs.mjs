@@ -1,5 +1,6 @@
 // Outputs in a backend and in a page with a ticket: node outputs.mjs URL PASSWORD. Run by OutputsGuideIT.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
 import { mount } from './hooks.mjs';
 
@@ -86,8 +87,22 @@ assert.deepEqual(await page.output('replies', 'ann/3').ended, { state: 'finished
 await worker.stop();
 assert.deepEqual(errors, []);
 
+// The end of another key's output is a failure like any other. That of its own, in the second attempt, is none.
+const retried = Promise.withResolvers();
+const stumbler = backend.work({ group: 'repliers', topics: ['requests'], backoffMs: 1, onError: ({ name }, job) => errors.push([name, job.deliveryCount]) }, async (job) => {
+  const own = await backend.openOutput('replies', job);
+  if (job.deliveryCount === 1) await backend.openOutput('replies', 'ann/2');
+  await page.cancelOutput('replies', job.key);
+  retried.resolve('retried');
+  await own.finish();
+});
+await backend.send('requests', [{ key: 'ann/4', value: 'ping' }]);
+assert.equal(await Promise.race([retried.promise, once(AbortSignal.timeout(20_000), 'abort').then(() => 'not retried')]), 'retried');
+await stumbler.stop();
+assert.deepEqual(errors, [['OUTPUT_ENDED', 1]]);
+
 // One erasure removes a user.
-assert.equal((await backend.previewErasure('replies', { prefix: 'ann/' })).keys, 4);
+assert.equal((await backend.previewErasure('replies', { prefix: 'ann/' })).keys, 5);
 await assert.rejects(writer.erase('replies', { prefix: 'ann/' }), DENIED);
 await assert.rejects(backend.erase('replies', { prefix: '' }), { name: 'INVALID_REQUEST' });
 await assert.rejects(backend.erase('requests', { prefix: 'ann/' }), /have a schema/);

@@ -191,7 +191,7 @@ final class JobRunner implements WorkerStream.Taker {
   }
 
   private void onReturned(Job job, @Nullable Throwable thrown) {
-    Throwable failure = isOfEndedOutput(thrown) ? null : thrown;
+    Throwable failure = isOfEndedOutput(job.record, thrown) ? null : thrown;
     QueueRecord record = job.record;
     if (running.remove(record) == null) {
       return; // It was given up.
@@ -221,10 +221,10 @@ final class JobRunner implements WorkerStream.Taker {
   }
 
   /** Whether a job has stopped because its output is finished or cancelled, so that it is done. */
-  private static boolean isOfEndedOutput(@Nullable Throwable failure) {
+  private static boolean isOfEndedOutput(QueueRecord job, @Nullable Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(MAX_CAUSES)
-        .anyMatch(each -> each instanceof StreamException e && e.code() == ErrorCode.OUTPUT_ENDED);
+        .anyMatch(each -> each instanceof EndedOutput output && output.isOf(job));
   }
 
   @Override

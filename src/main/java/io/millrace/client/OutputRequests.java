@@ -51,9 +51,9 @@ final class OutputRequests implements Connection.Listener {
         || (code.retriable() && code != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   }
 
-  /** Sends a request; completes on the loop. */
-  Future<OutputWritten> ask(LongFunction<SpecificRecord> message) {
-    Call call = new Call(message);
+  /** Sends a request about the output with this key; completes on the loop. */
+  Future<OutputWritten> ask(String key, LongFunction<SpecificRecord> message) {
+    Call call = new Call(key, message);
     loop.execute(call::send);
     return call.promise.future();
   }
@@ -67,11 +67,13 @@ final class OutputRequests implements Connection.Listener {
   }
 
   private final class Call implements Reply {
+    private final String key;
     private final LongFunction<SpecificRecord> message;
     private final Promise<OutputWritten> promise = Promise.promise();
     private final long deadlineNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
 
-    Call(LongFunction<SpecificRecord> message) {
+    Call(String key, LongFunction<SpecificRecord> message) {
+      this.key = key;
       this.message = message;
     }
 
@@ -102,7 +104,7 @@ final class OutputRequests implements Connection.Listener {
       if (isRetried(failure.code()) && leftMs() > RETRY_MS) {
         loop.schedule(RETRY_MS, this::send);
       } else {
-        promise.fail(failure);
+        promise.fail(EndedOutput.attach(key, failure));
       }
     }
   }

@@ -143,6 +143,7 @@ public final class OutputWriter {
     batch.isSent = true;
     requests
         .ask(
+            key,
             id ->
                 new WriteOutput(
                     id,

@@ -59,7 +59,7 @@ public final class Outputs {
 
   /**
    * As {@link #open(String, String)}, for the output with a job's key. A worker accepts a job whose
-   * handler fails with OUTPUT_ENDED.
+   * handler fails with the OUTPUT_ENDED of that key.
    *
    * @return fails with INVALID_RECORD_STATE if this delivery no longer holds the job
    */
@@ -85,7 +85,7 @@ public final class Outputs {
     Objects.requireNonNull(topic, "topic");
     return forCaller(
         requests
-            .ask(id -> new OpenOutput(id, topic, key, job))
+            .ask(key, id -> new OpenOutput(id, topic, key, job))
             .map(opened -> new OutputWriter(requests, topic, key, opened.getEpoch())));
   }
 
@@ -99,7 +99,7 @@ public final class Outputs {
     Objects.requireNonNull(key, "key");
     return forCaller(
         requests
-            .ask(id -> new CancelOutput(id, topic, key))
+            .ask(key, id -> new CancelOutput(id, topic, key))
             .map(written -> OutputState.of(written.getState())));
   }
 

@@ -45,11 +45,31 @@ function optional(promise) {
   return promise;
 }
 
+/**
+ * The key of the output that each OUTPUT_ENDED is about.
+ * @type {WeakMap<object, string>}
+ */
+const keysOfEndedOutputs = new WeakMap();
+
+/** @type {(error: any, key: string) => any} */
+function notingEndedOutput(error, key) {
+  if (error?.name === 'OUTPUT_ENDED') keysOfEndedOutputs.set(error, key);
+  return error;
+}
+
+/**
+ * Whether an error says that the output with a job's key is finished or cancelled.
+ * @type {(error: any, job: import('./millrace.js').QueueRecord) => boolean}
+ */
+export function isEndOfOwnOutput(error, job) {
+  return keysOfEndedOutputs.has(error) && keysOfEndedOutputs.get(error) === job.key;
+}
+
 /** @type {(requests: import('./requests.js').Requests, topic: string, owner: any) => Promise<OutputWriter>} */
 export async function openOutput(requests, topic, owner) {
   const job = typeof owner === 'string' ? null : deliveryOf(owner);
   const name = outputName(topic, job ? owner.key : owner);
-  const { epoch } = await requests.add({ type: 'openOutput', ...name, job });
+  const { epoch } = await requests.add({ type: 'openOutput', ...name, job }).catch((error) => Promise.reject(notingEndedOutput(error, name.key)));
   return new OutputWriter(requests, { ...name, epoch });
 }
 
@@ -114,7 +134,7 @@ class OutputWriter {
     let failure = null;
     for (let batch; (batch = this.#waiting.shift()); ) {
       const message = { type: 'writeOutput', ...this.#attempt, sequence: String(this.#sequence), pieces: batch.pieces, ...batch.end };
-      failure ??= await this.#requests.add(message, performance.now(), { isHeld: true }).then(() => null, (error) => (this.#refusal = error));
+      failure ??= await this.#requests.add(message, performance.now(), { isHeld: true }).then(() => null, (error) => (this.#refusal = notingEndedOutput(error, this.#attempt.key)));
       this.#sequence += batch.pieces.length;
       for (const release of batch.releases) release();
       if (failure) batch.reject(failure);

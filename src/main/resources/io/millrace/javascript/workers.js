@@ -1,6 +1,7 @@
 /** The two forms of a worker of a queue: a loop that answers for each record, and a handler. */
 import { MillraceError } from './errors.js';
 import { singleLoop } from './loops.js';
+import { isEndOfOwnOutput } from './outputs.js';
 import { backoffDelayMs } from './requests.js';
 
 /** The records of a queue, for one loop. */
@@ -171,7 +172,7 @@ export class JobWorker {
       await this.#handler.call(undefined, job, signal);
       return null;
     } catch (error) {
-      if (/** @type {any} */ (error)?.name === 'OUTPUT_ENDED') return null; // Its output is finished or cancelled, so the job is done.
+      if (isEndOfOwnOutput(error, job)) return null; // Its output is finished or cancelled, so the job is done.
       return error || new Error(`the handler has thrown ${error}`);
     }
   };

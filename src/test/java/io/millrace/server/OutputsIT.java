@@ -365,6 +365,35 @@ final class OutputsIT {
   }
 
   @Test
+  void shouldRetryAJobThatMeetsTheEndOfAnotherOutputThanItsOwn() throws Exception {
+    // given
+    queue("other");
+    readers.cancel("other-out", "summary");
+    List<Integer> attempts = new CopyOnWriteArrayList<>();
+    JobHandler handler =
+        job -> {
+          attempts.add(job.deliveryCount());
+          BlockingOutputs.Writer own = writers.open("other-out", job);
+          if (job.deliveryCount() == 1) {
+            writers.open("other-out", "summary");
+          }
+          readers.cancel("other-out", "own");
+          own.finish("late");
+        };
+
+    // when
+    try (JobWorker _ = JobWorker.start(worker("other"), List.of("other"), 1, handler)) {
+      submit("other", "own");
+      Await.until(
+          "the job is finished",
+          () -> http.send("GET", "/v1/queues/other").body().contains("\"position\":\"1\""));
+    }
+
+    // then
+    assertThat(attempts).containsExactly(1, 2);
+  }
+
+  @Test
   void shouldWriteOverHttpAndResumeServerSentEvents() throws Exception {
     // given
     String url = "/v1/topics/answers/outputs/%C3%A4nn//3";
