@@ -58,8 +58,8 @@ public final class MarkerWrites {
   private final TopicImage topic;
   private final TimeSource time;
   private final Retry retry;
-  private final long deadlineNanos;
   private final NavigableMap<Integer, BatchResult> committed = new TreeMap<>();
+  private long deadlineNanos;
   private boolean mayHaveWritten;
 
   /**
@@ -81,6 +81,11 @@ public final class MarkerWrites {
     this.time = time;
     this.retry = retry;
     this.deadlineNanos = deadlineNanos;
+  }
+
+  /** Sets the deadline of the writes that follow, for an erasure in many steps. */
+  public void extendTo(long laterNanos) {
+    deadlineNanos = laterNanos;
   }
 
   /** The last committed marker of each partition so far. */

@@ -111,7 +111,7 @@ public final class EraseCommand extends Subcommand implements Callable<Integer> 
   public Integer call() throws InterruptedException {
     checkOptions();
     TopicName name = new TopicName(topic);
-    try (AdminSession session = AdminSession.waitingUpTo(REQUEST_TIMEOUT, client)) {
+    try (AdminSession session = AdminSession.waitingUpTo(requestTimeout(), client)) {
       ErasuresAdmin erasures = session.admin().erasures();
       JsonObject json = new JsonObject().put("topic", topic);
       if (dryRun) {
@@ -136,6 +136,14 @@ public final class EraseCommand extends Subcommand implements Callable<Integer> 
       json.put("id", id).mergeIn(new JsonObject(status.toJson()));
       return finish(json, status.isComplete() ? ExitCode.OK : ExitCode.UNHEALTHY);
     }
+  }
+
+  /** The broker searches for the keys of a prefix for as long as its client waits. */
+  private Duration requestTimeout() {
+    long leastMs = REQUEST_TIMEOUT.toMillis();
+    return prefix == null
+        ? REQUEST_TIMEOUT
+        : Duration.ofMillis(Math.clamp(seconds * 1_000L, leastMs, Integer.MAX_VALUE));
   }
 
   private void checkOptions() {

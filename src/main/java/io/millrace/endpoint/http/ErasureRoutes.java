@@ -63,7 +63,9 @@ final class ErasureRoutes implements HttpRoutes {
           "expected one of \"prefix\" and \"prefixBase64\", which \"dryRun\" needs");
     }
     body.refuseOthers();
-    PrefixErasure erasure = new PrefixErasure(loop, access, name, key(given, text == null));
+    PrefixErasure erasure =
+        new PrefixErasure(
+            loop, access, name, key(given, text == null), () -> !context.response().closed());
     if (isDryRun) {
       JsonReply.answer(
           context,

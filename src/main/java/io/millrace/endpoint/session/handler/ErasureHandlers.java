@@ -2,7 +2,9 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.ErasureAdmin;
+import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.endpoint.session.write.ErasedKeys;
 import io.millrace.model.ErasureReceipt;
@@ -19,6 +21,7 @@ import io.millrace.protocol.stream.message.ErasureDescribed;
 import io.millrace.protocol.stream.message.ErasureObstacle;
 import io.millrace.protocol.stream.message.MarkerPlace;
 import io.millrace.protocol.stream.message.PrefixPreviewed;
+import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -44,13 +47,22 @@ final class ErasureHandlers {
             .toList());
   }
 
-  static Call<?> erasePrefix(SessionLoop loop, ErasePrefix message, ClientAccess access) {
+  static void erasePrefix(
+      StreamSession session, ErasePrefix message, ByteBuf frame, ClientAccess access) {
     PrefixErasure erasure =
-        new PrefixErasure(loop, access, message.getTopic(), message.getPrefix());
+        new PrefixErasure(
+            session.loop(),
+            access,
+            message.getTopic(),
+            message.getPrefix(),
+            () -> !session.isClosed());
     long id = message.getRequestId();
-    return message.getDryRun()
-        ? new Call<>(erasure::preview, size -> new PrefixPreviewed(id, size.keys(), size.records()))
-        : new Call<>(erasure::erase, receipt -> reply(id, receipt));
+    Call<?> call =
+        message.getDryRun()
+            ? new Call<>(
+                erasure::preview, size -> new PrefixPreviewed(id, size.keys(), size.records()))
+            : new Call<>(erasure::erase, receipt -> reply(id, receipt));
+    call.answer(Request.begin(session, message, frame.readableBytes()));
   }
 
   private static Future<ErasureReceipt> erase(

@@ -4,6 +4,7 @@ import static io.millrace.model.access.Operation.DELETE;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
+import io.millrace.bus.client.MarkerWrites;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.ErasureAdmin;
@@ -30,13 +31,17 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The erasure of all keys with a prefix, or its preview. It searches the log and not the key index,
  * which does not list a deleted key whose records remain. Each page's keys are erased before the
- * next page is read. That hides their other records, so a repeated request does only what is left.
+ * next page is read. That hides their other records, so none is erased twice.
+ *
+ * <p>A repeated request would search the same records again, so {@code request.timeout.ms} limits
+ * each page, and ends the whole search only if its client has left.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -53,19 +58,27 @@ public final class PrefixErasure {
   private final ErasureAdmin admin;
   private final TopicImage topic;
   private final ByteBuffer prefix;
+  private final BooleanSupplier isWanted;
   private final long deadlineNanos;
   private long records;
   private boolean hasMetCorruption;
 
   /**
+   * @param isWanted whether its client is still connected
    * @throws StreamException if the request is refused
    */
-  public PrefixErasure(SessionLoop loop, ClientAccess access, String name, ByteBuffer prefix) {
+  public PrefixErasure(
+      SessionLoop loop,
+      ClientAccess access,
+      String name,
+      ByteBuffer prefix,
+      BooleanSupplier isWanted) {
     this.loop = loop;
     this.access = access;
     this.admin = new ErasureAdmin(loop.admin(), access);
     this.topic = admin.erasable(name, true);
     this.prefix = Buffers.copy(prefix);
+    this.isWanted = isWanted;
     this.deadlineNanos = loop.requestDeadline();
     access.require(READ, TOPIC, name);
     loop.image().require(Feature.PREFIX_ERASURE, "erase by prefix");
@@ -99,8 +112,15 @@ public final class PrefixErasure {
 
   /** Erases the keys; completes when that is committed in all partitions. */
   public Future<ErasureReceipt> erase() {
-    return requirePlainKeys()
-        .compose(_ -> admin.erasePrefix(topic, prefix, writes -> search(writes::eraseKeys)));
+    return requirePlainKeys().compose(_ -> admin.erasePrefix(topic, prefix, this::eraseAll));
+  }
+
+  private Future<Void> eraseAll(MarkerWrites writes) {
+    return search(
+        keys -> {
+          writes.extendTo(loop.requestDeadline());
+          return writes.eraseKeys(keys);
+        });
   }
 
   /** Stored bytes would not match a prefix of the decoded key, and nothing would be erased. */
@@ -143,13 +163,14 @@ public final class PrefixErasure {
         .compose(page -> onKeys.apply(keysOf(page)).map(page))
         .onComplete(
             page -> {
-              if (page.hasMore() && loop.nowNanos() - deadlineNanos < 0) {
+              boolean mayGoOn = isWanted.getAsBoolean() || loop.nowNanos() - deadlineNanos < 0;
+              if (page.hasMore() && mayGoOn) {
                 readPage(page.next(), onKeys, done);
               } else if (page.hasMore()) {
                 done.fail(
                     new StreamException(
                         ErrorCode.REQUEST_TIMED_OUT,
-                        "the search for the keys takes longer than request.timeout.ms; key.history.enable=true makes it faster"));
+                        "the client has left during the search for the keys; give it a longer timeout"));
               } else if (hasMetCorruption) {
                 done.fail(
                     new StreamException(
