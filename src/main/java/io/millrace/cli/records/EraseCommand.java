@@ -212,7 +212,9 @@ public final class EraseCommand extends Subcommand implements Callable<Integer> 
             : "all records of this key";
     if (prefix != null) {
       PrefixPreview size = sizeOf(erasures, name, prefix);
-      what = "%s keys with %s records".formatted(size.keys(), size.records());
+      what =
+          "all keys with this prefix (now at least %s, with %s records)"
+              .formatted(size.keys(), size.records());
     }
     if (Terminal.declines("Erase %s from %s? This cannot be undone.".formatted(what, topic))) {
       throw new StreamException(ErrorCode.POLICY_VIOLATION, "not confirmed; nothing was erased");
