@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param json as a read shows it
  * @param text the same, without the quotes and escapes of a string
  */
-record DecodedKey(ByteBuffer json, ByteBuffer text) {
+public record DecodedKey(ByteBuffer json, ByteBuffer text) {
   /** The key of a record; empty if it has none that a schema decodes. */
   static Optional<DecodedKey> of(RecordReader record, @Nullable ContentDecoder decoder) {
     ByteBuffer key = record.key();
@@ -24,18 +24,21 @@ record DecodedKey(ByteBuffer json, ByteBuffer text) {
         : decoder
             .decode(true, key, record.headers())
             .filter(decoded -> decoded.error().isEmpty())
-            .map(decoded -> new DecodedKey(decoded.json(), unquoted(decoded.json())));
+            .map(decoded -> decoded.json())
+            .map(json -> new DecodedKey(json, unquoted(json).orElse(json)));
   }
 
-  private static ByteBuffer unquoted(ByteBuffer json) {
-    if (!json.hasRemaining() || json.get(json.position()) != '"') {
-      return json;
+  /** The content of a key that is a JSON string, unless that is too long for the parser. */
+  public static Optional<ByteBuffer> unquoted(ByteBuffer key) {
+    if (!key.hasRemaining() || key.get(key.position()) != '"') {
+      return Optional.empty();
     }
-    String quoted = StandardCharsets.UTF_8.decode(json.duplicate()).toString();
+    String json = StandardCharsets.UTF_8.decode(key.duplicate()).toString();
     try {
-      return StandardCharsets.UTF_8.encode((String) Json.decodeValue(quoted));
-    } catch (DecodeException tooLongForTheParser) {
-      return json;
+      String text = (String) Json.decodeValue(json);
+      return Optional.of(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+    } catch (DecodeException notJson) {
+      return Optional.empty();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session.write;
 
 import io.millrace.endpoint.session.RecordSchemas;
+import io.millrace.endpoint.session.search.DecodedKey;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.collection.Buffers;
@@ -11,7 +12,6 @@ import io.millrace.schema.JsonSpellings;
 import io.millrace.schema.SchemaVersion;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -148,7 +148,7 @@ final class KeyEncoder {
 
   /** The key without its quotes, or else with them, if the schemas take both for one key. */
   private List<ByteBuffer> requoted(ByteBuffer key, Encodings encoded) {
-    return unquoted(key).or(() -> quoted(key)).stream()
+    return DecodedKey.unquoted(key).or(() -> quoted(key)).stream()
         .filter(text -> !encoded.all().isEmpty())
         .filter(text -> SchemaPrefix.of(true, List.of(), text).isEmpty())
         .filter(text -> encode(text, List.of()).all().equals(encoded.all()))
@@ -161,18 +161,6 @@ final class KeyEncoder {
     return StandardCharsets.UTF_8.encode(text).equals(key)
         ? Optional.of(ByteBuffer.wrap(Json.encodeToBuffer(text).getBytes()))
         : Optional.empty();
-  }
-
-  /** The content of a key that is a JSON string. */
-  private static Optional<ByteBuffer> unquoted(ByteBuffer key) {
-    String json = StandardCharsets.UTF_8.decode(key.duplicate()).toString();
-    try {
-      return json.startsWith("\"") && Json.decodeValue(json) instanceof String text
-          ? Optional.of(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
-          : Optional.empty();
-    } catch (DecodeException notJson) {
-      return Optional.empty();
-    }
   }
 
   private static Stream<SchemaPrefix> prefixes(List<ByteBuffer> forms) {
