@@ -77,9 +77,7 @@ public record QueueDescription(
     String about = partitions.stream().allMatch(each -> each.counts().isExact()) ? "" : "up to ";
     List<String> parts = new ArrayList<>();
     if (dropped > 0) {
-      parts.add(
-          "the reset drops %s%s unfinished %s, which the queue will never deliver"
-              .formatted(about, dropped, dropped == 1 ? "record" : "records"));
+      parts.add(dropping(about, dropped));
     }
     if (repeated > 0) {
       parts.add(
@@ -91,12 +89,12 @@ public record QueueDescription(
 
   /** The sentence about a reset that drops so many unfinished records; empty for none. */
   public static String dropping(long records) {
-    return records == 0
-        ? ""
-        : "the reset drops %s%s unfinished %s, which the queue will never deliver"
-            .formatted(
-                records >= ShareInspection.MAX_RECORDS ? "at least " : "",
-                records,
-                records == 1 ? "record" : "records");
+    String about = records >= ShareInspection.MAX_RECORDS ? "at least " : "";
+    return records == 0 ? "" : dropping(about, records);
+  }
+
+  private static String dropping(String about, long records) {
+    return "the reset drops %s%s unfinished %s, which the queue will never deliver"
+        .formatted(about, records, records == 1 ? "record" : "records");
   }
 }
