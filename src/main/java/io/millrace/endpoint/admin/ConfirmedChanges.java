@@ -83,7 +83,7 @@ public final class ConfirmedChanges {
           effects
               .ofReset(name, offsets)
               .map(seen -> new ChangePreview(action, name, seen, List.of(), List.of()));
-      case DELETE_GROUP -> ofGroupDeletion(name);
+      case DELETE_GROUP -> effects.ofDeletion(name);
     };
   }
 
@@ -111,22 +111,6 @@ public final class ConfirmedChanges {
       case RESET_OFFSETS -> access.require(READ, GROUP, name);
       case DELETE_GROUP -> access.require(DELETE, GROUP, name);
     }
-  }
-
-  private Future<ChangePreview> ofGroupDeletion(String name) {
-    Future<List<Seen>> seen = effects.ofDeletion(name);
-    Future<Boolean> hidden = effects.hasHiddenTopics(name);
-    String warning =
-        "'%s' also loses its progress in topics that you may not describe".formatted(name);
-    return Future.all(seen, hidden)
-        .map(
-            answered ->
-                new ChangePreview(
-                    Action.DELETE_GROUP,
-                    name,
-                    seen.result(),
-                    List.of(),
-                    hidden.result() ? List.of(warning) : List.of()));
   }
 
   private Future<ChangePreview> ofTopic(
@@ -305,7 +289,7 @@ public final class ConfirmedChanges {
         .ofDeletion(group)
         .compose(
             now -> {
-              requireNoMore(Action.DELETE_GROUP, group, seen, now);
+              requireNoMore(Action.DELETE_GROUP, group, seen, now.partitions());
               return new GroupAdmin(services, access.named("DeleteGroup")).delete(group);
             });
   }

@@ -4,6 +4,7 @@ import static io.millrace.model.ChangePreview.NO_OFFSET;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
+import io.millrace.model.ChangePreview;
 import io.millrace.model.ChangePreview.Counts;
 import io.millrace.model.ChangePreview.Seen;
 import io.millrace.model.ErrorCode;
@@ -170,39 +171,31 @@ final class GroupEffects {
   }
 
   /** The progress that a deletion forgets, in the topics that the client may describe. */
-  Future<List<Seen>> ofDeletion(String group) {
+  Future<ChangePreview> ofDeletion(String group) {
     return groups.whileLeased(
         groups
             .find(group)
             .compose(
                 found ->
                     found.filter(each -> each.type() == GroupType.SHARE).isPresent()
-                        ? queues.figures(group).compose(this::ofQueueDeletion)
-                        : groups
-                            .offsets(group, List.of())
-                            .map(
-                                all ->
-                                    all.stream()
-                                        .map(
-                                            each ->
-                                                forgotten(
-                                                    each.partition(), each.offset(), Counts.NONE))
-                                        .toList())));
+                        ? queues.figures(group).compose(all -> ofQueueDeletion(group, all))
+                        : ofGroupDeletion(group)));
   }
 
-  /** Whether a deletion also forgets progress in topics that the client may not describe. */
-  Future<Boolean> hasHiddenTopics(String group) {
-    return groups.whileLeased(
-        groups
-            .find(group)
-            .compose(
-                found ->
-                    found.filter(each -> each.type() == GroupType.SHARE).isPresent()
-                        ? queues.hasHiddenTopics(group)
-                        : groups.hasHiddenTopics(group)));
+  private Future<ChangePreview> ofGroupDeletion(String group) {
+    Future<List<CommittedOffset>> offsets = groups.offsets(group, List.of());
+    Future<Boolean> hidden = groups.hasHiddenTopics(group);
+    return Future.all(offsets, hidden)
+        .map(
+            _ ->
+                offsets.result().stream()
+                    .map(each -> forgotten(each.partition(), each.offset(), Counts.NONE))
+                    .toList())
+        .map(seen -> deletion(group, seen, hidden.result()));
   }
 
-  private Future<List<Seen>> ofQueueDeletion(List<QueuePartition> figures) {
+  private Future<ChangePreview> ofQueueDeletion(String group, QueueAdmin.Figures all) {
+    List<QueuePartition> figures = all.partitions();
     Map<TopicPartition, PartitionId> ids = new LinkedHashMap<>();
     figures.forEach(each -> idOf(each.partition()).ifPresent(id -> ids.put(each.partition(), id)));
     return logs(ids)
@@ -211,7 +204,15 @@ final class GroupEffects {
                 figures.stream()
                     .filter(each -> ids.containsKey(each.partition()))
                     .map(each -> forgotten(each, at(logs, each.partition())))
-                    .toList());
+                    .toList())
+        .map(seen -> deletion(group, seen, all.hasHiddenTopics()));
+  }
+
+  private static ChangePreview deletion(String group, List<Seen> seen, boolean hasHiddenTopics) {
+    String warning =
+        "'%s' also loses its progress in topics that you may not describe".formatted(group);
+    List<String> warnings = hasHiddenTopics ? List.of(warning) : List.of();
+    return new ChangePreview(ChangePreview.Action.DELETE_GROUP, group, seen, List.of(), warnings);
   }
 
   private Seen forgotten(QueuePartition queue, OffsetResult log) {

@@ -109,38 +109,31 @@ public final class QueueAdmin {
 
   private Future<QueueDescription> describe(
       String group, Described found, Map<String, String> settings) {
-    Future<List<QueuePartition>> figures = figures(group);
-    Future<Boolean> hidden = hasHiddenTopics(group);
-    return Future.all(figures, hidden)
+    return figures(group)
         .map(
-            answered ->
+            figures ->
                 new QueueDescription(
                     group,
                     found.state().toString(),
                     found.members().size(),
                     settings,
-                    figures.result(),
-                    hidden.result()));
+                    figures.partitions(),
+                    figures.hasHiddenTopics()));
   }
 
-  /** The figures of a queue in the topics that the client may describe. */
-  public Future<List<QueuePartition>> figures(String group) {
+  /** The partitions of a queue that the client may describe, and whether it reads others. */
+  public record Figures(List<QueuePartition> partitions, boolean hasHiddenTopics) {}
+
+  public Future<Figures> figures(String group) {
     return partitions(group)
         .compose(
             all -> {
-              all.keySet().removeIf(each -> !isVisible(each));
-              return finder.find(
-                  group,
-                  all,
-                  ShareInspection::of,
-                  TIMED_PARTITIONS,
-                  services.inMs(FIGURES_TIMEOUT_MS));
+              boolean hasHidden = all.keySet().removeIf(each -> !isVisible(each));
+              long deadline = services.inMs(FIGURES_TIMEOUT_MS);
+              return finder
+                  .find(group, all, ShareInspection::of, TIMED_PARTITIONS, deadline)
+                  .map(found -> new Figures(found, hasHidden));
             });
-  }
-
-  /** Whether a queue reads topics that the client may not describe. */
-  public Future<Boolean> hasHiddenTopics(String group) {
-    return partitions(group).map(all -> !all.keySet().stream().allMatch(this::isVisible));
   }
 
   private boolean isVisible(TopicPartition partition) {

@@ -72,8 +72,11 @@ final class GroupRoutes implements HttpRoutes {
         group.type() == GroupType.SHARE
             ? queues
                 .figures(group.groupId())
-                .map(all -> json.mergeIn(new JsonObject(QueueJson.figures(all))))
-                .compose(merged -> queues.hasHiddenTopics(group.groupId()))
+                .map(
+                    all -> {
+                      json.mergeIn(new JsonObject(QueueJson.figures(all.partitions())));
+                      return all.hasHiddenTopics();
+                    })
             : new GroupAdmin(admin, access.named("DescribeGroup")).hasHiddenTopics(group.groupId());
     return hidden.map(hasAny -> hasAny ? GroupJson.withHiddenTopics(json) : json);
   }
