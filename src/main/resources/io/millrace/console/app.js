@@ -184,7 +184,7 @@ function settleFocus(from) {
 }
 
 /**
- * The log-in, with a name that is empty for an anonymous user. Asking finds the end of a session, and another user behind a sign-on proxy.
+ * The login, with a name that is empty for an anonymous user. Asking finds the end of a session, and another user behind a sign-on proxy.
  * @returns {{name: string, mayDescribeSettings?: boolean}}
  */
 function useUser() {

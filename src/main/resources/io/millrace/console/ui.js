@@ -165,7 +165,7 @@ export const hasDraft = () => Boolean(document.querySelector('[data-draft]'));
 /** Whether a draft may go: there is none, or the user agrees. */
 export const mayDiscard = () => !hasDraft() || confirm('Discard what you have typed?');
 
-/** The fields whose text is worth a question: not a search, a log-in or the name that confirms. */
+/** The fields whose text is worth a question: not a search, a login or the name that confirms. */
 const DRAFT_FIELDS = 'textarea, input:not([type=search], [type=checkbox], [type=radio], .confirms, #login *)';
 
 /**

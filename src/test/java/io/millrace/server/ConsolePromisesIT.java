@@ -85,7 +85,7 @@ final class ConsolePromisesIT {
     page.reloadBy(() -> page.eval("sessionStorage.clear(); setTimeout(() => location.reload())"));
     console.logIn(user, password);
     isAdmin = user.equals("admin");
-    var unused = page.errors(); // The requests before the log-in were refused.
+    var unused = page.errors(); // The requests before the login were refused.
   }
 
   private static void logInWith(String user, String right) {
