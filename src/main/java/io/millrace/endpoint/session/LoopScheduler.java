@@ -7,16 +7,18 @@ import java.util.concurrent.TimeUnit;
 /**
  * The time budget of one event loop for the work that grows with its readers. Tasks run at once
  * until they have used up a turn. The loop then reads its sockets, which carry the cluster's
- * heartbeats, replication and all requests, before the next turn begins.
+ * heartbeats, replication and all requests, before the next turn begins. That turn may take as long
+ * as this other work did, so that readers keep up with the writes of a busy loop.
  *
  * <p>Threading: one event loop. The sessions of all its listeners share one scheduler.
  */
 public final class LoopScheduler {
-  /** The length of a turn, and the time after which a long task should hand in its rest. */
+  /** The shortest turn, and the time after which a long task should hand in its rest. */
   static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
-   * The most that one task is charged. It may have been long only because the process stood still.
+   * The most that one task, or the work between two turns, counts for. It may have been long only
+   * because the process stood still.
    */
   private static final long MAX_TASK_NANOS = 10 * STEP_NANOS;
 
@@ -121,11 +123,14 @@ public final class LoopScheduler {
   }
 
   private void awaitNextTurn() {
+    long sinceNanos = time.monotonicNanos();
     loop.afterReading(
         0,
         () -> {
-          spentNanos = 0;
+          long othersNanos = time.monotonicNanos() - sinceNanos;
+          spentNanos = STEP_NANOS - Math.clamp(othersNanos, STEP_NANOS, MAX_TASK_NANOS);
           work();
+          spentNanos = Math.max(0, spentNanos);
         });
   }
 }

@@ -9,6 +9,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LoopSchedulerTest implements TimeSource {
   private final FakeTasks loop = new FakeTasks();
@@ -43,19 +45,20 @@ final class LoopSchedulerTest implements TimeSource {
     assertThat(Collections.frequency(done.subList(0, 100), Priority.BACKLOG)).isEqualTo(25);
   }
 
-  @Test
-  void shouldNotLengthenATurnThatOtherWorkHasDelayed() {
+  @ParameterizedTest
+  @CsvSource({"0, 10", "4, 40", "900, 100"})
+  void shouldGiveReadersAsMuchTimeAsOtherWorkTookWithinALimit(int otherMs, int tasks) {
     // given
     add(Priority.LIVE, 200);
     done.clear();
     loop.waiting.remove(0).run();
 
     // when
-    nowNanos += TimeUnit.MILLISECONDS.toNanos(900);
+    nowNanos += TimeUnit.MILLISECONDS.toNanos(otherMs);
     loop.waiting.remove(0).run();
 
     // then
-    assertThat(done).hasSize(10);
+    assertThat(done).hasSize(tasks);
   }
 
   private void add(Priority priority, int tasks) {
