@@ -82,8 +82,10 @@ public record BatchResult(
 
   /** A copy with the partition's log start offset. */
   public BatchResult withLogStartOffset(long offset) {
-    return new BatchResult(
-        error, reason, baseOffset, logAppendTimeMs, offset, leaderEpoch, recordErrors);
+    return offset == logStartOffset
+        ? this
+        : new BatchResult(
+            error, reason, baseOffset, logAppendTimeMs, offset, leaderEpoch, recordErrors);
   }
 
   /**

@@ -216,7 +216,12 @@ final class PartitionAppender {
 
   private BatchResult success(long baseOffset, long logAppendTimeMs) {
     return new BatchResult(
-        ErrorCode.NONE, "", baseOffset, logAppendTimeMs, -1, partition.leaderEpoch());
+        ErrorCode.NONE,
+        "",
+        baseOffset,
+        logAppendTimeMs,
+        partition.logStartOffset(),
+        partition.leaderEpoch());
   }
 
   /** Why the leader does not append a batch now; null if it does. */

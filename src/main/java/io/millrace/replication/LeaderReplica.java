@@ -352,6 +352,9 @@ public final class LeaderReplica {
     for (NodeId replica : maximal) {
       lowest = Math.min(lowest, countedEndOffset(replica));
     }
+    if (followers.joining().isEmpty()) {
+      return lowest;
+    }
     for (NodeId replica : followers.joining()) {
       lowest = Math.min(lowest, countedEndOffset(replica));
     }

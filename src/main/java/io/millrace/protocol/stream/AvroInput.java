@@ -45,12 +45,9 @@ final class AvroInput extends BoundedDecoder {
 
   @Override
   public String readString() throws IOException {
-    ByteBuffer bytes = take(readLong());
-    if (!bytes.hasRemaining()) {
-      return "";
-    }
+    long sizeBytes = readLong();
     try {
-      return utf8.decode(bytes).toString();
+      return sizeBytes == 0 ? "" : utf8.decode(take(sizeBytes)).toString();
     } catch (CharacterCodingException e) {
       throw new IOException("a string is not UTF-8", e);
     }

@@ -276,14 +276,15 @@ final class AppendHandler {
         gather.failed(index, error.error(), error.reason());
         return;
       }
+      ByteBuffer bytes = entry.batch().bytes();
       BatchResult refused =
-          refuse(hosted, entry, gather.request, earlyCheck == null ? check : earlyCheck);
+          refuse(hosted, entry, bytes, gather.request, earlyCheck == null ? check : earlyCheck);
       if (refused != null) {
         gather.done(index, hosted.partition(), refused);
       } else if (entry.transaction().isPresent()) {
         isOwned = false; // Its memory is released once it is appended, which may be later.
         hosted.partition().append(new InTransaction(hosted, this));
-      } else if (!AppendHandler.this.append(hosted, this, originInLog(entry))) {
+      } else if (!AppendHandler.this.append(hosted, this, bytes.rewind(), originInLog(entry))) {
         gather.failed(
             index,
             hosted.partition(),
@@ -369,6 +370,7 @@ final class AppendHandler {
   private @Nullable BatchResult refuse(
       HostedPartition hosted,
       ProduceRequest.Entry entry,
+      ByteBuffer bytes,
       ShardRequest.Append request,
       BatchCheck ofRecords) {
     TopicName topic = hosted.partition().name().topic();
@@ -386,9 +388,8 @@ final class AppendHandler {
     } else if (entry.clientCondition().isPresent() && request.acks() != Acks.ALL) {
       return BatchResult.failed(ErrorCode.INVALID_REQUEST, "a conditional append needs acks=all");
     } else if (entry.origin() == AppendOrigin.ERASURE) {
-      return ErasureRules.refuse(hosted.partition(), entry.batch().bytes(), maxErasureBytes);
+      return ErasureRules.refuse(hosted.partition(), bytes, maxErasureBytes);
     }
-    ByteBuffer bytes = entry.batch().bytes();
     BatchResult ofIds = MessageIds.refuse(hosted.partition(), entry.origin(), bytes);
     return ofIds != null || isOfServer || entry.origin() == AppendOrigin.DEAD_LETTERS
         ? ofIds
@@ -396,11 +397,10 @@ final class AppendHandler {
   }
 
   /** Appends a batch; false if it would begin a transaction that is not verified. */
-  private boolean append(HostedPartition hosted, Write write, AppendOrigin origin) {
+  private boolean append(HostedPartition hosted, Write write, ByteBuffer bytes, AppendOrigin origin) {
     ProduceRequest.Entry entry = write.entry;
     PendingResults gather = write.gather;
     int index = write.index;
-    ByteBuffer bytes = entry.batch().bytes();
     int sizeBytes = bytes.remaining();
     Partition partition = hosted.partition();
     long endBefore = partition.log().endOffset();
@@ -495,7 +495,7 @@ final class AppendHandler {
               ? AppendOrigin.VERIFIED_OLD_CLIENT
               : AppendOrigin.VERIFIED_CLIENT;
       AppendOrigin origin = isVerified ? verified : AppendOrigin.CLIENT;
-      boolean isDone = AppendHandler.this.append(hosted, write, origin);
+      boolean isDone = AppendHandler.this.append(hosted, write, entry.batch().bytes(), origin);
       if (isDone) {
         entry.batch().release();
       }

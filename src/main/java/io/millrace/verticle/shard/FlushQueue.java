@@ -1,13 +1,11 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.model.TopicId;
+import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.SequencedMap;
-import java.util.SequencedSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +27,7 @@ final class FlushQueue {
   }
 
   /** A partition's place; the number keeps equal times in order. */
-  private record Place(HostedPartition hosted, Route route, long dueNanos, long number)
+  record Place(HostedPartition hosted, Route route, long dueNanos, long number)
       implements Comparable<Place> {
     @Override
     public int compareTo(Place other) {
@@ -39,39 +37,73 @@ final class FlushQueue {
     }
   }
 
-  private final Map<HostedPartition, Place> places = new HashMap<>();
-  private final SequencedMap<TopicId, SequencedSet<HostedPartition>> shared = new LinkedHashMap<>();
-  private final SequencedMap<TopicId, SequencedSet<HostedPartition>> own = new LinkedHashMap<>();
+  /** The partitions on an awaited route, by topic. */
+  private static final class Lane {
+    private final Map<TopicId, ArrayDeque<HostedPartition>> byTopic = new HashMap<>();
+    private final ArrayDeque<ArrayDeque<HostedPartition>> turns = new ArrayDeque<>();
+
+    void add(HostedPartition hosted) {
+      ArrayDeque<HostedPartition> ofTopic =
+          byTopic.computeIfAbsent(topicOf(hosted), _ -> new ArrayDeque<>(2));
+      if (ofTopic.isEmpty()) {
+        turns.add(ofTopic);
+      }
+      ofTopic.add(hosted);
+    }
+
+    /** Both searches end at once for the partition whose turn it is. */
+    void remove(HostedPartition hosted) {
+      ArrayDeque<HostedPartition> ofTopic = Objects.requireNonNull(byTopic.get(topicOf(hosted)));
+      ofTopic.remove(hosted);
+      turns.remove(ofTopic);
+      if (ofTopic.isEmpty()) {
+        byTopic.remove(topicOf(hosted));
+      } else {
+        turns.add(ofTopic);
+      }
+    }
+
+    @Nullable HostedPartition first() {
+      return turns.isEmpty() ? null : turns.element().element();
+    }
+  }
+
+  private final Lane shared = new Lane();
+  private final Lane own = new Lane();
   private final NavigableSet<Place> later = new TreeSet<>();
   private long lastNumber;
+  private int size;
 
   /** Adds or moves a partition. It keeps its place while its route and its time stay the same. */
   void put(HostedPartition hosted, Route route) {
     long dueNanos = route == Route.LATER ? hosted.partition().flushDueNanos() : 0;
-    Place before = places.get(hosted);
+    Place before = hosted.flushPlace;
     if (before != null && before.route() == route && before.dueNanos() == dueNanos) {
       return;
     }
     remove(hosted);
     Place place = new Place(hosted, route, dueNanos, ++lastNumber);
-    places.put(hosted, place);
+    hosted.flushPlace = place;
+    size++;
     if (route == Route.LATER) {
       later.add(place);
     } else {
-      turns(route).computeIfAbsent(topicOf(hosted), _ -> new LinkedHashSet<>()).add(hosted);
+      lane(route).add(hosted);
     }
   }
 
   /** Removes a partition, and passes the turn to the next topic. */
   void remove(HostedPartition hosted) {
-    Place place = places.remove(hosted);
-    if (place != null && place.route() == Route.LATER) {
+    Place place = hosted.flushPlace;
+    if (place == null) {
+      return;
+    }
+    hosted.flushPlace = null;
+    size--;
+    if (place.route() == Route.LATER) {
       later.remove(place);
-    } else if (place != null) {
-      SequencedSet<HostedPartition> ofTopic = turns(place.route()).remove(topicOf(hosted));
-      if (ofTopic != null && ofTopic.remove(hosted) && !ofTopic.isEmpty()) {
-        turns(place.route()).put(topicOf(hosted), ofTopic);
-      }
+    } else {
+      lane(place.route()).remove(hosted);
     }
   }
 
@@ -80,20 +112,20 @@ final class FlushQueue {
     if (route == Route.LATER) {
       return later.isEmpty() ? null : later.first().hosted();
     }
-    return turns(route).isEmpty() ? null : turns(route).firstEntry().getValue().getFirst();
+    return lane(route).first();
   }
 
   /** Whether another partition waits on an awaited route. */
   boolean hasAwaitedBesides(HostedPartition hosted) {
-    Place place = places.get(hosted);
-    return places.size() - later.size() > (place == null || place.route() == Route.LATER ? 0 : 1);
+    Place place = hosted.flushPlace;
+    return size - later.size() > (place == null || place.route() == Route.LATER ? 0 : 1);
   }
 
   int size() {
-    return places.size();
+    return size;
   }
 
-  private SequencedMap<TopicId, SequencedSet<HostedPartition>> turns(Route route) {
+  private Lane lane(Route route) {
     return route == Route.SHARED ? shared : own;
   }
 

@@ -29,6 +29,9 @@ final class HostedPartition {
   private long meteredSizeBytes;
   private @Nullable KeyHistoryIndex keyHistory;
 
+  /** Its place in the {@link FlushQueue}, which alone uses this field. */
+  FlushQueue.@Nullable Place flushPlace;
+
   HostedPartition(Partition partition, TopicMeters.Meters meters, Tasks tasks) {
     this.partition = partition;
     this.meters = meters;

@@ -7,9 +7,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.record.ReadResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -29,7 +27,7 @@ final class Feed {
   private final TopicFeeds topic;
   private final FeedClient home;
   private final FeedSource source;
-  private final Set<Outlet> outlets = new LinkedHashSet<>();
+  private final List<Outlet> outlets = new ArrayList<>(1);
   private final Pump pump = new Pump(this::step);
 
   /** The blocks that outlets with queries have yet to get. The first is being matched. */
@@ -139,10 +137,10 @@ final class Feed {
 
   private List<Outlet> outletsThat(boolean areFiltered) {
     int count = areFiltered ? filteredOutlets : outlets.size() - filteredOutlets;
-    List<Outlet> some = new ArrayList<>(count);
     if (count == 0) {
-      return some;
+      return List.of();
     }
+    List<Outlet> some = new ArrayList<>(count);
     for (Outlet outlet : outlets) {
       if (outlet.buffer.isFiltered == areFiltered) {
         some.add(outlet);

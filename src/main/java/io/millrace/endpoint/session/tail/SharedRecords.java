@@ -129,8 +129,8 @@ public final class SharedRecords implements AutoCloseable {
    * a short header of its own. Owns one reference of every body until it is released.
    */
   public final class Encoded {
-    private final List<SharedBody> bodies = new ArrayList<>();
-    private final List<RecordsRange> ranges = new ArrayList<>();
+    private final List<SharedBody> bodies = new ArrayList<>(1);
+    private final List<RecordsRange> ranges = new ArrayList<>(1);
     private long records;
     private long sizeBytes;
 
