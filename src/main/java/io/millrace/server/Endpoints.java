@@ -277,6 +277,11 @@ final class Endpoints {
     return sessions;
   }
 
+  /** See {@link ClientBalancer#moveMembers}. */
+  Future<?> moveMembers() {
+    return Future.fromCompletionStage(balancer.moveMembers());
+  }
+
   /** A sweeper for the present event loop. */
   PresenceSweeper presenceSweeper() {
     return new PresenceSweeper(clients.current(), presence, identity.self(), TimeSource.SYSTEM);

@@ -2,26 +2,31 @@ package io.millrace.server;
 
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.SettingValues;
+import io.vertx.core.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The step within which a node of a cluster leads. It is unfenced only once its ports are open, and
- * hands its leaderships over to other nodes before any other part stops.
+ * hands its groups' members and its leaderships over to other nodes before any other part stops.
  */
 final class LeadershipTransferStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransferStep.class);
 
-  /** Enough time for the handovers, to elect a controller first, and a little more. */
-  private static final long TIMEOUT_MS = 10_000;
+  /** Enough time for the moves and handovers, to elect a controller first, and a little more. */
+  private static final long TIMEOUT_MS = 12_000;
 
   private final SettingValues settings;
   private final MetadataStep metadata;
+  private final Supplier<Future<?>> moveMembers;
 
-  LeadershipTransferStep(SettingValues settings, MetadataStep metadata) {
+  LeadershipTransferStep(
+      SettingValues settings, MetadataStep metadata, Supplier<Future<?>> moveMembers) {
     this.settings = settings;
     this.metadata = metadata;
+    this.moveMembers = moveMembers;
   }
 
   @Override
@@ -40,7 +45,10 @@ final class LeadershipTransferStep implements StartStep {
       return;
     }
     try {
-      Futures.await(metadata.handOver(), TIMEOUT_MS, "handing over leaderships");
+      Futures.await(
+          moveMembers.get().transform(_ -> metadata.handOver()),
+          TIMEOUT_MS,
+          "handing over leaderships");
     } catch (TimeoutException e) {
       LOG.warn("{}; the others notice when this node is gone", e.getMessage());
     }

@@ -249,7 +249,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         List.of(
             schemaRegistry,
             new PresenceStep(loops, endpoints::presenceSweeper),
-            new LeadershipTransferStep(settings, metadata));
+            new LeadershipTransferStep(settings, metadata, endpoints::moveMembers));
     return Stream.of(first, kafka, last).<StartStep>flatMap(List::stream).toList();
   }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that are configured with a node which is drained and stopped. */
+/** Clients that are configured with a node which is drained or stopped. */
 class ClientNodesIT {
   private static final String SPREADING = "cluster.balance.clients.enable";
 
@@ -33,6 +33,38 @@ class ClientNodesIT {
             folder, 2, Map.of(SPREADING, "false", "offsets.topic.num.partitions", "1"))) {
       try {
         replace(nodes, 3 - nodes.http(1).get("/v1/cluster").getInteger("controller"));
+      } finally {
+        vertx.close().await();
+      }
+    }
+  }
+
+  @Test
+  void shouldKeepAMembersPositionsWhenItsNodeStops() throws Exception {
+    try (TestNodes nodes =
+        TestNodes.start(folder, 3, Map.of("offsets.topic.num.partitions", "1"))) {
+      try {
+        // given
+        nodes.http(1).post("/v1/topics/t", JsonObject.of("partitions", 3));
+        Map<String, String> staying = Map.of("bootstrap.servers", nodes.address(1, Listener.TCP));
+        Producer producer = Producer.create(vertx, staying);
+        read(staying, read);
+        read(
+            Map.of(
+                "bootstrap.servers", nodes.address(2, Listener.TCP),
+                "group.id", "g",
+                "enable.auto.commit", "false"),
+            readByMember);
+        awaitReaders(producer);
+
+        // when
+        nodes.stop(List.of(2));
+
+        // then
+        for (int i = 0; i < 10; i++) {
+          awaitReaders(producer);
+        }
+        assertThat(readByMember).containsExactlyElementsOf(sent);
       } finally {
         vertx.close().await();
       }

@@ -6,6 +6,8 @@ import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -20,11 +23,17 @@ import java.util.stream.Stream;
 /**
  * The spreading of this node's clients over the cluster. In each round it compares the counts of
  * all nodes, for TCP and HTTP separately, and asks the clients that it has not asked for longest.
+ * A node that stops asks all members of groups.
  *
  * <p>Threading: thread-safe. Each loop looks at its own sessions, and any loop begins a round.
  */
 public final class ClientBalancer {
   static final long ROUND_MS = 3_000;
+
+  /** The longest that a stop waits for members to move, and the interval of its checks. */
+  static final long LEAVE_MS = 2_000;
+
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final NodeSessions sessions;
   private final AtomicLong dueNanos = new AtomicLong();
@@ -51,6 +60,56 @@ public final class ClientBalancer {
                             new ClientReport(0, 0, 0, loop.services().socketMemory().isNearLimit()),
                             ClientReport::plus)))
         .thenApply(parts -> parts.stream().reduce(ClientReport.NONE, ClientReport::plus));
+  }
+
+  /**
+   * Asks the members of groups to move, since this node is about to stop. With a lost connection,
+   * they would read again from their committed offsets.
+   *
+   * @return completes when they have left, or after {@link #LEAVE_MS}
+   */
+  public CompletionStage<?> moveMembers() {
+    return sessions.onEachLoop(ClientBalancer::moveMembers);
+  }
+
+  private static Future<Void> moveMembers(SessionLoop loop) {
+    List<StreamSession> asked = new ArrayList<>();
+    if (loop.settings().get(ControllerSettings.CLUSTER_BALANCE_CLIENTS_ENABLE)) {
+      for (StreamSession session : loop.connections().toList()) {
+        List<Integer> targets = session.routing.isMovableMember() ? others(session) : List.of();
+        if (!targets.isEmpty()) {
+          session.routing.askToMove(targets);
+          asked.add(session);
+        }
+      }
+    }
+    Promise<Void> left = Promise.promise();
+    awaitLeaving(loop, asked, loop.inMs(LEAVE_MS), left);
+    return left.future();
+  }
+
+  /** The other nodes that take clients on a session's listener. */
+  private static List<Integer> others(StreamSession session) {
+    int self = session.loop().services().nodeId().getAsInt();
+    BrokerListener listener = session.routing.isTcp() ? BrokerListener.TCP : BrokerListener.HTTP;
+    return session.loop().image().brokers().stream()
+        .filter(broker -> broker.id().value() != self && takesClients(broker, listener))
+        .map(broker -> broker.id().value())
+        .toList();
+  }
+
+  private static boolean takesClients(BrokerImage broker, BrokerListener listener) {
+    return broker.isUsable() && broker.endpoint(listener).isPresent();
+  }
+
+  private static void awaitLeaving(
+      SessionLoop loop, List<StreamSession> asked, long deadlineNanos, Promise<Void> left) {
+    asked.removeIf(StreamSession::isClosed);
+    if (asked.isEmpty() || loop.nowNanos() - deadlineNanos >= 0) {
+      left.complete();
+    } else {
+      loop.tasks().afterReading(LOOK_NANOS, () -> awaitLeaving(loop, asked, deadlineNanos, left));
+    }
   }
 
   private <T> CompletionStage<List<T>> onEachLoop(Function<SessionLoop, Stream<T>> task) {
@@ -108,11 +167,7 @@ public final class ClientBalancer {
               }
               counts.put(
                   node.value(), listener == BrokerListener.TCP ? report.tcp() : report.http());
-              if (loop.image()
-                  .broker(node)
-                  .filter(BrokerImage::isUsable)
-                  .flatMap(broker -> broker.endpoint(listener))
-                  .isPresent()) {
+              if (loop.image().broker(node).filter(it -> takesClients(it, listener)).isPresent()) {
                 open.add(node.value());
               }
             });

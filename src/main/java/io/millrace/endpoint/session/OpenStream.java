@@ -19,6 +19,11 @@ public interface OpenStream {
     return false;
   }
 
+  /** True if it reads for a consumer group, and so loses its partitions with its connection. */
+  default boolean isMember() {
+    return false;
+  }
+
   /**
    * Opens the stream and tells the client; fails if it cannot be opened.
    *

@@ -308,8 +308,15 @@ public final class SessionRouting {
   }
 
   boolean mayBeAsked() {
+    return restedMs() >= REST_MS && canMove();
+  }
+
+  boolean isMovableMember() {
+    return session.streams().all().stream().anyMatch(OpenStream::isMember) && canMove();
+  }
+
+  private boolean canMove() {
     return moves
-        && restedMs() >= REST_MS
         && session.streams().all().stream().allMatch(OpenStream::canMove)
         && (!session.liveness.isPresent()
             || session.loop().settings().get(StreamSettings.PRESENCE_GRACE_MS) >= MIN_GRACE_MS);

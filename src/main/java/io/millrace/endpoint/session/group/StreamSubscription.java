@@ -302,6 +302,11 @@ public final class StreamSubscription implements OpenStream {
     return table == null || !table.isLiveView();
   }
 
+  @Override
+  public boolean isMember() {
+    return group != null;
+  }
+
   /** Whether a change of positions is pending. */
   public boolean isMoving() {
     return !changes.isIdle();
