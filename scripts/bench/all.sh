@@ -14,7 +14,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 fail() { echo "all.sh: $*" >&2; exit 2; }
 
-readonly CASES='start returning quiet everyday everyday-cluster steady java-client producers sockets throughput partitions slow-disk cluster'
+readonly CASES='start returning quiet everyday everyday-cluster steady producers sockets throughput partitions slow-disk cluster'
 readonly LOGS=$PWD/target/benchmarks
 PATH=$PATH:/usr/sbin
 
@@ -29,16 +29,15 @@ choose_case() {
     everyday) minutes=9 script='clients.sh tcp paced-10000 paced-50000 pacedmixed-10000' long='WARM_UP_SECONDS=40' short=$brief ;;
     everyday-cluster) minutes=5 script='clients.sh tcp paced-1000' long='NODES=3 WARM_UP_SECONDS=80' short="NODES=3 $brief" ;;
     steady) minutes=4 script='compare.sh kafka target/millrace.jar 12-partitions-tuned' long="$paced WARM_UP_SECONDS=60" short="$paced $brief RATE=500" ;;
-    java-client) minutes=2 script='clients.sh tcp send-1000 drain-1000' long='MEASURED_SECONDS=4' short=$brief ;;
     producers) minutes=2 script='clients.sh tcp apache-16' long='WARM_UP_SECONDS=25 MEASURED_SECONDS=4' short=$brief ;;
     sockets)
-      minutes=4 script='fan-out.sh 15000' other="NATS JetStream $(nats-server --version 2>/dev/null | sed 's/.* v//' || :)"
-      long="KEYED=yes SYSTEMS='nats millrace-json' WARM_UP_SECONDS=20 SECONDS_EACH=5"
+      minutes=6 script='fan-out.sh 15000' other="NATS JetStream $(nats-server --version 2>/dev/null | sed 's/.* v//' || :)"
+      long="KEYED=yes SYSTEMS='nats millrace-json millrace-async' WARM_UP_SECONDS=20 SECONDS_EACH=5"
       short="$long WARM_UP_SECONDS=4 SECONDS_EACH=2 RATE=5000"
       ;;
-    throughput) minutes=2 script='throughput.sh' other=- long='' short='RATE=20000 MEASURED_SECONDS=2' ;;
+    throughput) minutes=2 script='throughput.sh' other=- long='' short="RATE=20000 $brief" ;;
     partitions)
-      minutes=8 script='clients.sh tcp through-1000 through-100 through-12 mixed-1000' long='WARM_UP_SECONDS=25' short=$brief
+      minutes=6 script='clients.sh tcp through-1000 through-12 mixed-1000' long='WARM_UP_SECONDS=25' short=$brief
       ;;
     slow-disk) minutes=3 script='clients.sh tcp through-1000' long='FSYNC_MS=2 WARM_UP_SECONDS=30' short="FSYNC_MS=2 $brief" ;;
     cluster) minutes=8 script='clients.sh tcp through-12 through-1000' long='NODES=3 WARM_UP_SECONDS=60' short="NODES=3 $brief" ;;

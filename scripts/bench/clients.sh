@@ -7,6 +7,7 @@
 #       many-16                 so many producers, each with a thread, send records of 1,000 bytes to 100 partitions; not run by default
 #       apache-16               the same, with Kafka's producers for both servers
 #       through-1000            a producer sends records of 100 bytes to so many partitions, and a consumer checks each; not run by default
+#                               from 1,000 partitions on, Kafka's producer has linger.ms=100, batch.size=32768 and buffer.memory=134217728
 #       mixed-1000              the same, with Kafka's clients for both servers
 #       paced-10000             as through-1000, at so many records a second; on several nodes with 300 partitions; not run by default
 #       pacedmixed-10000        the same, with Kafka's clients for both servers
@@ -76,7 +77,9 @@ else
   start_client millrace "${program[@]}" millrace "http://127.0.0.1:$(node_port 1 http)" "${pids[1]}"
 fi
 
-printf 'figures\trecords/s\tµs of the client for a record\tµs of the server for a record\n' >"$results"
+columns=$'records/s\tµs of the client for a record\tµs of the server for a record'
+[[ $other != kafka ]] || columns+=$'\tp99 ms'
+printf 'figures\t%s\n' "$columns" >"$results"
 for name in "${cases[@]}"; do
   # The clients of many partitions take longer to reach their rate.
   again=1

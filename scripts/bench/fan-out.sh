@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures how the same events reach many WebSocket consumers through NATS (Debian's nats-server, which is installed if it is not there)
+# Measures how the same events reach many WebSocket consumers through NATS (the nats-server on the PATH; without one, Debian's is installed)
 # and through this build. Nothing else should run meanwhile; about two minutes a round of everything.
 #
 #   scripts/bench/fan-out.sh [CONSUMERS...]      by default 1000 and 5000
@@ -12,11 +12,12 @@
 #               jetstream      push consumers of that stream, which can be told to begin at any of its messages
 #               millrace       binary frames of whole batches (millrace.avro.v1), from the topic's end on
 #               millrace-json  text frames (millrace.json.v1)
+#               millrace-async the same with flush.mode=async, which waits for no disk
 # The load:     "millrace bench fanout" writes one event after the other, each when it is due, and reads by all consumers in one thread, for all systems
 # Figures:      CPU seconds (user and system) of the server per GB of values delivered, deliveries/s, MB/s delivered, latency in ms from when an event was
 #               due until a consumer had read it (p50, p99, p99.9), resident MB of the server at the end
 #               With RESTART, seconds from when the broker is ready until every client has caught up, at its first start and at its second
-# Environment:  SYSTEMS (all but nats-core; with keys, all but jetstream; with TLS, nats and millrace-json)
+# Environment:  SYSTEMS (all but nats-core and millrace-async; with keys, nats-core in place of jetstream; with TLS, nats and millrace-json)
 #               ROUNDS (3)   RATE (50 events/s)   SIZE (256 bytes)   PARTITIONS (1)
 #               SECONDS_EACH (20)   WARM_UP_SECONDS (5; with keys, 30; with TLS, 15)   RESULTS (target/fan-out/results.tsv)
 #               STEADY_SECONDS (5: the clients read so long before the restart; the second half gives the CPU time)
@@ -51,7 +52,7 @@ if [ "${TLS:-no}" = yes ]; then
   trust=$work/certificate.pem nats_tls="tls { cert_file: \"$work/certificate.pem\", key_file: \"$work/key.pem\" }"
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 \
     -keyout "$work/key.pem" -out "$trust" 2>"$work/err" || compat_fail "openssl made no certificate: $(<"$work/err")"
-  node_settings() { printf '%s\n' http.tls.enable=true "tls.certificate.file=$trust" "tls.key.file=$work/key.pem"; }
+  node_settings() { printf '%s\n' ${flush:+"topic.defaults.flush.mode=$flush"} http.tls.enable=true "tls.certificate.file=$trust" "tls.key.file=$work/key.pem"; }
 fi
 [[ ${RESTART:-no} != yes || (-n $trust && -z $keyed) ]] || compat_fail 'RESTART=yes needs TLS=yes, and no keys'
 restarts=${results%.tsv}-restarts.tsv
@@ -63,7 +64,7 @@ fan_out() {
     nats* | jetstream) options=(--system "$system" -b "127.0.0.1:$NATS_PORT" --http "127.0.0.1:$NATS_WEBSOCKET_PORT") ;;
     *) options=(-b "127.0.0.1:$(node_port 1 tcp)" --http "127.0.0.1:$(node_port 1 http)" --partitions "${PARTITIONS:-1}" --format avro) ;;
   esac
-  [ "$system" != millrace-json ] || options[-1]=json
+  [[ $system != millrace-* ]] || options[-1]=json
   [ -z "$trust" ] || options+=(--http-trust "$trust")
   # MILLRACE_JAR names the broker alone, so that two builds get the same load.
   MILLRACE_JAR=$root/target/millrace.jar "$root/scripts/millrace" bench fanout "${options[@]}" ${keyed:+"$keyed"} --consumers "$1" --rate "$rate" --size "$size" --seconds "${SECONDS_EACH:-20}" \
@@ -77,7 +78,7 @@ fan_out() {
 
 # run_system CONSUMERS
 run_system() {
-  case $system in nats* | jetstream) start_nats ;; *) start_millrace ;; esac
+  case $system in nats* | jetstream) start_nats ;; millrace-async) flush=async start_millrace ;; *) start_millrace ;; esac
   sleep 2
   fan_out "$1"
   stop_brokers

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,8 +35,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * The loads of clients.sh over TCP. Each line of the input names a case, its seconds of warm-up and
- * its measured seconds. The answer has the records a second, and the microseconds of CPU time for a
- * record in the client and in the brokers.
+ * its measured seconds. The answer has the records a second, the microseconds of CPU time for a
+ * record in the client and in the brokers, and the p99 latency in milliseconds of checked records.
  *
  * <pre>TcpClients BROKER_PID,... KAFKA_ADDRESS [TCP_ADDRESS]</pre>
  *
@@ -50,6 +51,13 @@ final class TcpClients {
   private static final int MANY_VALUE_BYTES = 1_000;
   private static final int THROUGH_VALUE_BYTES = 100;
   private static final int BACKLOG_BYTES = 300_000_000;
+  private static final int LATENCY_SAMPLE = 7;
+
+  /** From so many partitions on, Kafka's default producer can fall to one record a batch. */
+  private static final int TUNED_PARTITIONS = 1_000;
+
+  private static final Map<String, Object> TUNING =
+      Map.of("linger.ms", 100, "batch.size", 32 << 10, "buffer.memory", 128 << 20);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final byte[][] KEYS =
       IntStream.range(0, 1 << 16)
@@ -72,6 +80,10 @@ final class TcpClients {
   /** The records a second of a paced load; 0 for as many as possible. */
   private int rate;
 
+  /** The latencies of a sample of the checked records, in microseconds. */
+  private final IntStream.Builder latencies = IntStream.builder();
+
+  private volatile boolean isMeasuring;
   private long checked;
   private long dueNanos = System.nanoTime();
   private volatile long read;
@@ -174,7 +186,9 @@ final class TcpClients {
     loads.forEach(load -> new Thread(load).start());
     Thread.sleep(1_000L * warmUpSeconds);
     long[] before = counters(brokers);
+    isMeasuring = true;
     Thread.sleep(1_000L * seconds);
+    isMeasuring = false;
     long[] after = counters(brokers);
     isRunning = false;
     for (FutureTask<Void> load : loads) {
@@ -184,12 +198,14 @@ final class TcpClients {
       throw new IllegalStateException("a record was not written", failure);
     }
     double count = after[0] - before[0];
+    int[] sorted = latencies.build().sorted().toArray();
     return String.format(
         Locale.ROOT,
-        "%.0f\t%.3f\t%.3f",
+        "%.0f\t%.3f\t%.3f\t%.2f",
         count * 1e9 / (after[1] - before[1]),
         (after[2] - before[2]) / count / 1e3,
-        (after[3] - before[3]) / count / 1e3);
+        (after[3] - before[3]) / count / 1e3,
+        sorted.length == 0 ? 0 : sorted[(int) (sorted.length * 0.99)] / 1e3);
   }
 
   private long[] counters(List<ProcessHandle> brokers) {
@@ -250,10 +266,18 @@ final class TcpClients {
     }
     next[number % KEYS.length] += KEYS.length;
     checked++;
+    if (isMeasuring && number % LATENCY_SAMPLE == 0) {
+      long sentNanos = ByteBuffer.wrap(arrived).getLong(Integer.BYTES);
+      latencies.add((int) ((System.nanoTime() - sentNanos) / 1_000));
+    }
   }
 
   private byte[] valueOf(int number) {
-    return isChecked ? ByteBuffer.wrap(value.clone()).putInt(number).array() : value;
+    if (!isChecked) {
+      return value;
+    }
+    long nowNanos = number % LATENCY_SAMPLE == 0 ? System.nanoTime() : 0;
+    return ByteBuffer.wrap(value.clone()).putInt(number).putLong(nowNanos).array();
   }
 
   private BlockingConsumer ownConsumer() throws Exception {
@@ -283,7 +307,11 @@ final class TcpClients {
     }
     Callback done = (written, cause) -> onSent(cause);
     var bytes = new ByteArraySerializer();
-    try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", address), bytes, bytes)) {
+    Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", address));
+    if (rate == 0 && partitions >= TUNED_PARTITIONS) {
+      settings.putAll(TUNING);
+    }
+    try (var producer = new KafkaProducer<>(settings, bytes, bytes)) {
       for (int i = 0; i < count && isRunning; i++) {
         awaitTurn();
         byte[] key = KEYS[i % KEYS.length];

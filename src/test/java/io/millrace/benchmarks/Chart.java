@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 
 /** The chart of the benchmarks: a bar for each median ratio, and a line for its range. */
 final class Chart {
-  private static final int WIDTH = 760;
-  private static final int LABEL_WIDTH = 280;
+  private static final int WIDTH = 820;
+  private static final int LABEL_WIDTH = 340;
   private static final int BAR_WIDTH = 420;
   private static final int LINE_HEIGHT = 22;
 

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
  * and the choice of those columns that the page shows.
  */
 final class Results {
+  private static final String MILLRACE = "millrace";
+  private static final String SOCKETS = "15000 keyed consumers";
   private static final List<Source> SOURCES =
       Stream.of(
               List.of(
@@ -18,19 +20,16 @@ final class Results {
                       "throughput", "end-to-end", "records/s", "end to end", Measure.THROUGHPUT),
                   new Source("throughput", "end-to-end", "p50 ms", "end to end", Measure.P50),
                   new Source("throughput", "end-to-end", "p99 ms", "end to end", Measure.P99)),
-              List.of(
-                  client("partitions", "through-1000", "1,000 partitions"),
-                  client("partitions", "through-100", "100 partitions"),
-                  client("partitions", "through-12", "12 partitions"),
-                  client("partitions", "mixed-1000", "Kafka's clients, 1,000 partitions"),
-                  client("slow-disk", "through-1000", "1,000 partitions, slow disk"),
-                  client("cluster", "through-12", "three nodes, 12 partitions"),
-                  client("cluster", "through-1000", "three nodes, 1,000 partitions")),
-              List.of(
-                  cost("everyday", "paced-10000", "10,000 a second"),
-                  cost("everyday", "paced-50000", "50,000 a second"),
-                  cost("everyday", "pacedmixed-10000", "Kafka's clients, 10,000 a second"),
-                  cost("everyday-cluster", "paced-1000", "three nodes, 1,000 a second")),
+              peak("partitions", "through-12", "12 partitions"),
+              peak("partitions", "through-1000", "1,000 partitions, Kafka tuned"),
+              peak("partitions", "mixed-1000", "Kafka's tuned clients, 1,000 partitions"),
+              peak("slow-disk", "through-1000", "slow disk, Kafka tuned"),
+              peak("cluster", "through-12", "three nodes, 12 partitions"),
+              peak("cluster", "through-1000", "three nodes, 1,000 partitions, Kafka tuned"),
+              cost("everyday", "paced-10000", "10,000 a second"),
+              cost("everyday", "paced-50000", "50,000 a second"),
+              cost("everyday", "pacedmixed-10000", "Kafka's clients, 10,000 a second"),
+              cost("everyday-cluster", "paced-1000", "three nodes, 1,000 a second"),
               paced("steady", "12-partitions-tuned", "one broker"),
               List.of(
                   quiet("network kB/s", Measure.NETWORK),
@@ -41,13 +40,13 @@ final class Results {
                   returning("MB/s", "a returning node", Measure.IN_SYNC),
                   returning("MB/s until on disk", "a returning node", Measure.ON_DISK),
                   returning("quiet client p99 ms", "writes while a node returns", Measure.P99),
-                  client("java-client", "send-1000", "sending 1,000 bytes"),
-                  client("java-client", "drain-1000", "reading 1,000 bytes"),
                   client("producers", "apache-16", "16 Kafka producers"),
                   sockets("broker CPU s/GB", Measure.CPU),
                   sockets("p50 ms", Measure.P50),
                   sockets("p99 ms", Measure.P99),
-                  sockets("ms or MB", Measure.MEMORY)))
+                  sockets("ms or MB", Measure.MEMORY),
+                  asyncSockets("p50 ms", Measure.P50),
+                  asyncSockets("p99 ms", Measure.P99)))
           .flatMap(List::stream)
           .toList();
 
@@ -62,8 +61,17 @@ final class Results {
   private final List<String> columns;
   private final int rounds;
 
-  /** A figure of the case with this name, and the row and column that have it in the results. */
-  private record Source(String name, String row, String column, String load, Measure measure) {}
+  /**
+   * A figure of the case with this name, and the row and column that have it in the results.
+   *
+   * @param system the beginning of Millrace's name in that row
+   */
+  private record Source(
+      String name, String row, String column, String load, Measure measure, String system) {
+    Source(String name, String row, String column, String load, Measure measure) {
+      this(name, row, column, load, measure, MILLRACE);
+    }
+  }
 
   Results(String text, int rounds) {
     List<List<String>> all =
@@ -108,7 +116,7 @@ final class Results {
     List<Double> values = new ArrayList<>();
     for (List<String> line : lines) {
       if (column >= 0
-          && line.get(0).startsWith("millrace") == ofMillrace
+          && line.get(0).startsWith(ofMillrace ? source.system() : MILLRACE) == ofMillrace
           && line.get(2).equals(source.row())) {
         double value = Double.parseDouble(line.get(3 + column));
         values.add(isRate ? 1_000 / value : value);
@@ -151,11 +159,22 @@ final class Results {
     return new Source(name, row, "records/s", load, Measure.THROUGHPUT);
   }
 
-  private static Source cost(String name, String row, String load) {
-    return new Source(name, row, "µs of the server for a record", load, Measure.CPU_PER_RECORD);
+  private static List<Source> peak(String name, String row, String load) {
+    return List.of(client(name, row, load), new Source(name, row, "p99 ms", load, Measure.P99));
+  }
+
+  private static List<Source> cost(String name, String row, String load) {
+    return List.of(
+        new Source(name, row, "µs of the server for a record", load, Measure.CPU_PER_RECORD),
+        new Source(name, row, "p99 ms", load, Measure.P99));
   }
 
   private static Source sockets(String column, Measure measure) {
-    return new Source("sockets", "15000 keyed consumers", column, "many sockets", measure);
+    return new Source("sockets", SOCKETS, column, "many sockets", measure, "millrace-json");
+  }
+
+  private static Source asyncSockets(String column, Measure measure) {
+    return new Source(
+        "sockets", SOCKETS, column, "many sockets, `flush.mode=async`", measure, "millrace-async");
   }
 }
