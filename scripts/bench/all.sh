@@ -9,7 +9,8 @@
 #
 # Each case has its own namespaces for the network and for processes, so nothing that it starts outlives it. A case fails if it lacks
 # a round, or takes three times its minutes. The others still run, and the exit code is 1. The logs are in target/benchmarks.
-# Needs Linux, target/millrace.jar, gcc, ip, jq, kcat, nats-server, openssl and 30 GB of disk.
+# Needs Linux, target/millrace.jar, gcc, ip, jq, kcat, nats-server, openssl and 30 GB of disk. The page names NATS's version:
+# put the newest on the PATH, such as that of Debian's unstable suite.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 fail() { echo "all.sh: $*" >&2; exit 2; }
