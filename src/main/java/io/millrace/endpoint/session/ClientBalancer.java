@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * The spreading of this node's clients over the cluster. In each round it compares the counts of
- * all nodes, for TCP and HTTP separately, and asks the clients that it has not asked for longest.
- * A node that stops asks all members of groups.
+ * all nodes, for TCP and HTTP separately, and asks the clients that it has not asked for longest. A
+ * node that stops asks all members of groups.
  *
  * <p>Threading: thread-safe. Each loop looks at its own sessions, and any loop begins a round.
  */

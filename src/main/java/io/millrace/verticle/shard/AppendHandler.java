@@ -397,7 +397,8 @@ final class AppendHandler {
   }
 
   /** Appends a batch; false if it would begin a transaction that is not verified. */
-  private boolean append(HostedPartition hosted, Write write, ByteBuffer bytes, AppendOrigin origin) {
+  private boolean append(
+      HostedPartition hosted, Write write, ByteBuffer bytes, AppendOrigin origin) {
     ProduceRequest.Entry entry = write.entry;
     PendingResults gather = write.gather;
     int index = write.index;
