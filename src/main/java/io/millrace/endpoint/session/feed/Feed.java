@@ -137,10 +137,10 @@ final class Feed {
 
   private List<Outlet> outletsThat(boolean areFiltered) {
     int count = areFiltered ? filteredOutlets : outlets.size() - filteredOutlets;
-    if (count == 0) {
-      return List.of();
-    }
     List<Outlet> some = new ArrayList<>(count);
+    if (count == 0) {
+      return some;
+    }
     for (Outlet outlet : outlets) {
       if (outlet.buffer.isFiltered == areFiltered) {
         some.add(outlet);
