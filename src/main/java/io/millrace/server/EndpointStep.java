@@ -51,6 +51,7 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   private final SettingValues settings;
   private final Supplier<E> factory;
   private final List<String> deployments = new ArrayList<>();
+  private final List<Future<Void>> stops = new ArrayList<>();
   private long certificateTimer = NO_TIMER;
   private volatile int boundPort = NO_LISTENER;
 
@@ -223,13 +224,20 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
             : new HostPort(settings.get(listener.host()), boundPort).toString());
   }
 
+  /** Refuses new connections, and lets the others finish their requests. */
+  void beginStop() {
+    loops.vertx().cancelTimer(certificateTimer);
+    deployments.forEach(deployment -> stops.add(loops.vertx().undeploy(deployment)));
+    deployments.clear();
+  }
+
   @Override
   public void stop() throws Exception {
-    loops.vertx().cancelTimer(certificateTimer);
-    List<Future<Void>> stops = deployments.stream().map(loops.vertx()::undeploy).toList();
-    deployments.clear();
+    beginStop();
+    Future<?> stopped = Future.join(List.copyOf(stops));
+    stops.clear();
     Futures.await(
-        Future.join(stops),
+        stopped,
         settings.get(ServerSettings.SHUTDOWN_TIMEOUT_MS) + STOP_MS,
         "closing the connections of " + name());
   }

@@ -82,6 +82,7 @@ import io.vertx.core.Promise;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -242,15 +243,16 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             new NodeReportStep(loops, metadataLog, () -> reports(shards, restores)),
             new SplitStep(loops, metadataLog::self, this::clients),
             links,
-            backup,
-            tcp,
-            http);
+            backup);
+    List<EndpointStep<?>> listeners = new ArrayList<>(List.of(tcp, http));
+    listeners.addAll(kafka);
+    listeners.add(schemaRegistry);
     List<StartStep> last =
         List.of(
-            schemaRegistry,
+            new ListenerStopStep(listeners),
             new PresenceStep(loops, endpoints::presenceSweeper),
             new LeadershipTransferStep(settings, metadata, endpoints::moveMembers));
-    return Stream.of(first, kafka, last).<StartStep>flatMap(List::stream).toList();
+    return Stream.of(first, listeners, last).<StartStep>flatMap(List::stream).toList();
   }
 
   private NodeEnvironment environment(SettingValues settings, ShardsStep shards, BusLimits limits) {
