@@ -54,6 +54,9 @@ final class ConnectionMoves {
     }
     KnownNodes nodes = connection.channel().nodes();
     OptionalInt node = nodes.choose(targets::contains);
+    if (node.isEmpty()) { // A node that stops asks also those that have only just connected.
+      node = targets.stream().mapToInt(Integer::intValue).filter(nodes::isUsable).findFirst();
+    }
     if (node.isPresent() || misses < MAX_MISSES) {
       isUnderWay = true;
       Future<NodeProbe> found =

@@ -292,6 +292,19 @@ class ManyNodesTest {
   }
 
   @Test
+  void shouldMoveToANodeThatItHasNotProbedYet() {
+    // given
+    producer();
+
+    // when
+    cluster.askToMove(3);
+    loop.runFor(100);
+
+    // then
+    assertThat(cluster.connected(Features.MOVES)).containsExactly(3);
+  }
+
+  @Test
   void shouldStayForAnHourBehindAStickyProxy() {
     // given
     producer("via", "websocket");

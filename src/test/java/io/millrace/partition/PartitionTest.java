@@ -61,7 +61,7 @@ class PartitionTest {
     append(Acks.ALL, 5);
 
     // then
-    assertThat(answers).containsExactly(new BatchResult(ErrorCode.NONE, "", 0, -1, -1, 4));
+    assertThat(answers).containsExactly(new BatchResult(ErrorCode.NONE, "", 0, -1, 0, 4));
     assertThat(partition.highWatermark()).isEqualTo(5);
   }
 
