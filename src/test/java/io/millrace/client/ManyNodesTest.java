@@ -297,11 +297,11 @@ class ManyNodesTest {
     producer();
 
     // when
-    cluster.askToMove(3);
+    cluster.askToMove(2);
     loop.runFor(100);
 
     // then
-    assertThat(cluster.connected(Features.MOVES)).containsExactly(3);
+    assertThat(cluster.connected(Features.MOVES)).containsExactly(2);
   }
 
   @Test
