@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 public final class ClientBalancer {
   static final long ROUND_MS = 3_000;
 
-  /** The longest that a stop waits for members to move, and the interval of its checks. */
-  static final long LEAVE_MS = 2_000;
+  /** The longest that a stop waits for members to move. */
+  private static final long LEAVE_MS = 2_000;
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
