@@ -88,7 +88,7 @@ spec:
                   matchLabels: {app: millrace}
       containers:
         - name: millrace
-          image: "millrace:0.12.0-SNAPSHOT"
+          image: "millrace:0.12.0"
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           env:
             - name: POD_NAME

@@ -14,12 +14,12 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-client-shaded</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.12.0</version>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-test</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.12.0</version>
       <scope>test</scope>
     </dependency>
     <!-- The client logs through SLF4J. -->

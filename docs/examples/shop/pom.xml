@@ -28,12 +28,12 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-client</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.12.0</version>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-test</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.12.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
