@@ -210,6 +210,14 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
     return topics.get(topics.size() - 1);
   }
 
+  public void alterTopic(TopicImage topic, Map<String, String> settings) {
+    topics.set(
+        topics.indexOf(topic),
+        new TopicImage(
+            topic.id(), topic.name(), topic.partitions(), TopicSettings.of(settings), false));
+    publish();
+  }
+
   public void removeTopic(String name) {
     topics.removeIf(topic -> topic.name().value().equals(name));
     publish();

@@ -115,9 +115,11 @@ public final class PrefixErasure {
     return requirePlainKeys().compose(_ -> admin.erasePrefix(topic, prefix, this::eraseAll));
   }
 
+  /** A permission that is revoked meanwhile, or a new protection, stops it at the next page. */
   private Future<Void> eraseAll(MarkerWrites writes) {
     return search(
         keys -> {
+          admin.erasable(topic.name().value(), true);
           writes.extendTo(loop.requestDeadline());
           return writes.eraseKeys(keys);
         });

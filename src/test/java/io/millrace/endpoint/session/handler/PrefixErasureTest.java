@@ -26,11 +26,12 @@ final class PrefixErasureTest {
       SessionFixture.greeted(WireFormat.AVRO, "request.timeout.ms", "1500");
 
   private final ArrayDeque<Runnable> replies = new ArrayDeque<>();
+  private TopicImage topic;
 
   @BeforeEach
   void fillTopic() {
     fixture.broker.offer(Feature.PREFIX_ERASURE);
-    TopicImage topic = fixture.broker.topic("t", 1, Map.of("erasure.enable", "true"));
+    topic = fixture.broker.topic("t", 1, Map.of("erasure.enable", "true"));
     fixture.broker.appendKeyed(topic, 0, "ann/1=gone");
     for (int i = 0; i < 4; i++) {
       fixture.broker.appendKeyed(topic, 0, "bob/1=" + "x".repeat(1 << 20));
@@ -71,6 +72,19 @@ final class PrefixErasureTest {
 
     // then
     assertThat(fixture.broker.produces).isEmpty();
+  }
+
+  @Test
+  void shouldEraseNothingMoreOnceTheErasureWouldBeRefused() {
+    // when
+    send(false);
+    fixture.broker.alterTopic(
+        topic, Map.of("erasure.enable", "true", "deletion.protection", "true"));
+    answerSlowly();
+
+    // then
+    assertThat(fixture.broker.produces).isEmpty();
+    assertThat(fixture.transport.take().toString()).contains("is protected against deletion");
   }
 
   private void send(boolean isDryRun) {
