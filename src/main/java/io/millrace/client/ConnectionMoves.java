@@ -53,10 +53,7 @@ final class ConnectionMoves {
       misses = 0;
     }
     KnownNodes nodes = connection.channel().nodes();
-    OptionalInt node = nodes.choose(targets::contains);
-    if (node.isEmpty()) { // A node that stops asks also those that have only just connected.
-      node = targets.stream().mapToInt(Integer::intValue).filter(nodes::isUsable).findFirst();
-    }
+    OptionalInt node = nodes.chooseUsable(targets::contains);
     if (node.isPresent() || misses < MAX_MISSES) {
       isUnderWay = true;
       Future<NodeProbe> found =

@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -170,11 +171,19 @@ final class KnownNodes {
    * One of the reached nodes that pass a test, at random; a draining one only for want of others.
    */
   OptionalInt choose(IntPredicate test) {
-    List<ListedNode> all =
-        nodes.values().stream()
-            .filter(node -> node.isReached && test.test(node.listed.getNodeId()))
-            .map(node -> node.listed)
-            .toList();
+    return pick(node -> node.isReached && test.test(node.listed.getNodeId()));
+  }
+
+  /** Like {@link #choose}, but a client that has only just connected may get an untried node. */
+  OptionalInt chooseUsable(IntPredicate test) {
+    OptionalInt reached = choose(test);
+    return reached.isPresent()
+        ? reached
+        : pick(node -> isUsable(node.listed.getNodeId()) && test.test(node.listed.getNodeId()));
+  }
+
+  private OptionalInt pick(Predicate<Node> test) {
+    List<ListedNode> all = nodes.values().stream().filter(test).map(node -> node.listed).toList();
     List<ListedNode> staying = all.stream().filter(node -> !node.getDraining()).toList();
     List<ListedNode> best = staying.isEmpty() ? all : staying;
     return best.isEmpty()
