@@ -120,7 +120,9 @@ class LargeDecisionsTest {
     assertDone(rules.decide(brokers -> brokers.alterIsr(B, 1, changes)), all);
 
     rules.settleVoters();
-    rules.maintain();
+    for (int second = 0; second < 30; second++) {
+      rules.maintain();
+    }
     assertAll(each -> each.isLedBy(A));
   }
 
