@@ -193,7 +193,8 @@ public final class ClientLogins {
           issuer.isAnonymous()
               ? "tickets are issued by authenticated users, whatever security.mode is; create one"
                   + " with 'millrace user create NAME', and send its name and password: as Basic"
-                  + " authentication over HTTP, or as sasl.username and sasl.password in Java"
+                  + " authentication over HTTP, as the options user and password in JavaScript,"
+                  + " or as sasl.username and sasl.password in Java"
               : "tickets are issued by authenticated users, and not by other tickets");
     }
     Optional<String> warning = ticketWarning(scope);
