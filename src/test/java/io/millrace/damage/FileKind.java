@@ -23,6 +23,7 @@ enum FileKind {
   SCRUB_POSITION("scrub-position"),
   ADMIN_HASH("admin\\.hash"),
   ADMIN_PROPERTIES("admin\\.properties"),
+  DISK_PROBE("disk-probe"),
   RESERVE("reserve"),
   WRITE_JOURNAL("write-journal\\.[01]"),
   WRITE_JOURNAL_STATE("write-journal\\.state"),

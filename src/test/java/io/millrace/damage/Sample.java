@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.log.NioDisk;
+import io.millrace.log.WatchedDisk;
 import io.millrace.log.directory.CheckpointFile;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.scrub.ScrubPosition;
@@ -93,6 +94,8 @@ final class Sample implements AutoCloseable {
     for (int node : nodes.ids()) {
       // A partition that the metadata does not know, for stray/.
       Released.unpack("95cca10", "one-node/orders-0/", nodes.data(node).resolve("orders-0"));
+      // A node writes this file only while its disk is slow.
+      new WatchedDisk(new NioDisk(), TimeSource.SYSTEM).probe(nodes.data(node));
       // These logs are too new for the scrubber to save a position.
       new ScrubPositionFile(new NioDisk(), nodes.data(node), TimeSource.SYSTEM)
           .write(

@@ -51,17 +51,14 @@ final class ClusterHandovers {
     this.world = world;
   }
 
-  int count() {
-    return ends.size();
-  }
-
-  /** Has this happen to the next handover. */
+  /** Has this happen to the next handover, unless it has happened already. */
   void expect(Fault fault) {
-    next = Optional.of(fault);
+    next = struck.contains(fault) ? Optional.empty() : Optional.of(fault);
   }
 
-  boolean hasStruck(Fault fault) {
-    return struck.contains(fault);
+  /** Whether the fault has struck, and a handover has ended. A failover can overtake each. */
+  boolean covers(Fault fault) {
+    return struck.contains(fault) && !ends.isEmpty();
   }
 
   /** Gives every partition that its preferred replica leads another one. */

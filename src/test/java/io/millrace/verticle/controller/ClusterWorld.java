@@ -437,7 +437,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   void runHandovers(ClusterHandovers.Fault fault) {
     run(
         () -> {
-          for (long ms = 0; ms < 3 * FAULTS_MS && !handovers.hasStruck(fault); ms += 3 * STEP_MS) {
+          for (long ms = 0; ms < 3 * FAULTS_MS && !handovers.covers(fault); ms += 3 * STEP_MS) {
             handovers.expect(fault);
             handovers.rotateReplicas();
             time.runMs(3 * STEP_MS);

@@ -39,7 +39,6 @@ class HandoverSimulationTest {
     world.runHandovers(fault);
 
     // then
-    assertThat(world.handovers().hasStruck(fault)).isTrue();
-    assertThat(world.handovers().count()).isPositive();
+    assertThat(world.handovers().covers(fault)).isTrue();
   }
 }
