@@ -37,6 +37,7 @@ final class ConsoleSessionsIT {
   /** Pages, each with the resource that it needs, and a text that it then shows. */
   private static final List<String> PAGES =
       List.of(
+          "transactions transactional-id:ledger ledger", // First, since it times out.
           "overview hidden hidden",
           "topics hidden hidden",
           "topics/hidden/settings hidden retention.ms",
@@ -45,7 +46,6 @@ final class ConsoleSessionsIT {
           "groups group:billing billing",
           "groups/billing group:billing Time lag",
           "why?about=group+billing group:billing Nothing is known to be wrong",
-          "transactions transactional-id:ledger ledger",
           "nodes cluster: is the controller",
           "links cluster: There is no link",
           "users cluster: describe topic pay",

@@ -367,7 +367,8 @@ final class KeyHistoryIT {
     assertThat(Http.objects(http.get("/v1/topics/encoded/history/ann?decode=schema"), "records"))
         .map(one -> one.getString("offset"))
         .containsExactly("2", "0");
-    assertThat(command("history encoded ann")).isEqualTo("0@0\tann\t1\n");
+    assertThat(command("history encoded ann").lines().map(String::strip))
+        .containsExactly("0@2\tann\t2", "0@0\tann\t1");
   }
 
   @Test

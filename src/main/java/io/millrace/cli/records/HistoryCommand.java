@@ -49,7 +49,10 @@ public final class HistoryCommand extends Subcommand implements Callable<Integer
   @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic to search.")
   private String topic;
 
-  @Parameters(index = "1", paramLabel = "KEY", description = "The key, as it is stored.")
+  @Parameters(
+      index = "1",
+      paramLabel = "KEY",
+      description = "The key. Give one that has a schema as its string or as JSON.")
   private String key;
 
   @Option(names = "--base64", description = "Decode KEY from Base64.")
