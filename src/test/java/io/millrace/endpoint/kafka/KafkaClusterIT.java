@@ -365,7 +365,10 @@ class KafkaClusterIT {
 
   private static void followWhenBalancing() throws Exception {
     set("cluster.balance.moves.max", "1");
-    assertThat(http("POST", "/v1/cluster/rebalance", "").getInteger("moves")).isOne();
+    assertThat(http("POST", "/v1/cluster/rebalance", "").getInteger("moves")).isPositive();
+    assertThat(KafkaBroker.await(admin.listPartitionReassignments().reassignments()).values())
+        .filteredOn(move -> !move.addingReplicas().isEmpty())
+        .hasSizeLessThanOrEqualTo(1);
     set("cluster.balance.enable", "true");
     KafkaCluster.until(
         "more partitions move",
