@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.handler.StreamRequests;
+import io.millrace.model.Feature;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
@@ -17,7 +18,9 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.testing.TestAccess;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -246,13 +249,7 @@ class AccessControlTest {
     try (SessionFixture fixture = enforcing()) {
       // given
       TopicImage topic = fixture.broker.topic("t", 1);
-      Acl acl =
-          new Acl(
-              new ResourcePattern(ResourceType.TOPIC, PatternType.LITERAL, "t"),
-              Principal.ANONYMOUS,
-              Acl.ANY_HOST,
-              Operation.READ,
-              Permission.ALLOW);
+      Acl acl = allowing(Operation.READ);
       fixture.broker.changeAccess(access -> access.withAcls(List.of(acl)));
       fixture.sendWithoutHello(
           "{\"type\":\"subscribe\",\"streamId\":1,\"topics\":[\"t\"],"
@@ -270,6 +267,41 @@ class AccessControlTest {
       assertThat(texts.get(0)).contains("TOPIC_AUTHORIZATION_FAILED");
       assertThat(texts.get(1)).startsWith("{\"type\":\"unsubscribed\",\"streamId\":1");
     }
+  }
+
+  @Test
+  void shouldStopAPrefixErasureWhenItsTopicMayNoLongerBeDeleted() {
+    try (SessionFixture fixture = enforcing()) {
+      // given
+      fixture.broker.offer(Feature.PREFIX_ERASURE);
+      TopicImage topic = fixture.broker.topic("t", 1, Map.of("erasure.enable", "true"));
+      fixture.broker.appendKeyed(topic, 0, "ann/1=kept");
+      Acl deleting = allowing(Operation.DELETE);
+      fixture.broker.changeAccess(
+          access -> access.withAcls(List.of(allowing(Operation.READ), deleting)));
+      ArrayDeque<Runnable> replies = new ArrayDeque<>();
+      fixture.broker.replies = replies::add;
+      fixture.sendWithoutHello(
+          "{'type':'erasePrefix','requestId':'1','topic':'t','prefix':'ann/'}".replace('\'', '"'));
+      fixture.tasks.runAll();
+      assertThat(replies).as("the search has begun").isNotEmpty();
+
+      // when
+      fixture.broker.changeAccess(access -> access.withoutAcls(List.of(deleting)));
+      while (!replies.isEmpty()) {
+        replies.remove().run();
+        fixture.tasks.runAll();
+      }
+
+      // then
+      assertThat(fixture.broker.produces).isEmpty();
+      assertThat(fixture.transport.takeText()).singleElement().asString().containsPattern(REFUSED);
+    }
+  }
+
+  private static Acl allowing(Operation operation) {
+    ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, PatternType.LITERAL, "t");
+    return new Acl(topic, Principal.ANONYMOUS, Acl.ANY_HOST, operation, Permission.ALLOW);
   }
 
   @Test

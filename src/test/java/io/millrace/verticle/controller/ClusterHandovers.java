@@ -56,9 +56,17 @@ final class ClusterHandovers {
     next = struck.contains(fault) ? Optional.empty() : Optional.of(fault);
   }
 
-  /** Whether the fault has struck, and a handover has ended. A failover can overtake each. */
+  boolean hasStruck(Fault fault) {
+    return struck.contains(fault);
+  }
+
+  /** Whether any handover has ended. A failover can overtake each. */
+  boolean hasEnded() {
+    return !ends.isEmpty();
+  }
+
   boolean covers(Fault fault) {
-    return struck.contains(fault) && !ends.isEmpty();
+    return hasStruck(fault) && hasEnded();
   }
 
   /** Gives every partition that its preferred replica leads another one. */

@@ -39,6 +39,7 @@ class HandoverSimulationTest {
     world.runHandovers(fault);
 
     // then
-    assertThat(world.handovers().covers(fault)).isTrue();
+    assertThat(world.handovers().hasStruck(fault)).as("the fault has struck").isTrue();
+    assertThat(world.handovers().hasEnded()).as("a handover has ended").isTrue();
   }
 }
