@@ -31,7 +31,7 @@ run_as() {
 is_joined() { is_whole "$1" && cluster_says "$1" '(.brokers | length) == 3 and ([.brokers[] | select(.fenced)] == [])'; }
 
 # post PATH JSON: what node 1 answers.
-post() { ask 1 "$1" -H 'Content-Type: application/json' --data "$2"; }
+post() { ask 1 "$1" -m 30 -H 'Content-Type: application/json' --data "$2"; }
 
 # start_queue: workers, and a sender of jobs for two minutes.
 start_queue() {
@@ -67,7 +67,7 @@ end_all() {
 bill() { scripts/millrace consume -b "$(bootstrap 1 2 3)" bills --group billing --from earliest --max 5 --format raw | xargs; }
 
 # pay: what node 1 answers to a write with an id.
-pay() { ask 1 /v1/topics/payments/records -H 'Content-Type: application/json' -H 'Idempotency-Key: payment-17' --data '{"value":"paid"}'; }
+pay() { ask 1 /v1/topics/payments/records -m 30 -H 'Content-Type: application/json' -H 'Idempotency-Key: payment-17' --data '{"value":"paid"}'; }
 
 checks_ids() { [[ $(pay | jq .duplicate) == true ]]; }
 keeps_rows() { [[ $(scripts/millrace topic describe -b "$(bootstrap 1 2 3)" names) == *retention.ms=-1* ]]; }
@@ -84,7 +84,7 @@ use_defaults() {
 
 # check_defaults VALUES: the row is there, and the group continues with these values.
 check_defaults() {
-  [[ $(ask 1 /v1/topics/names/keys/ann | jq -r '.record.value // .value') == first ]]
+  [[ $(ask 1 /v1/topics/names/keys/ann -m 30 | jq -r '.record.value // .value') == first ]]
   [[ $(bill) == "$1" ]]
   say "the table has its row, and the group continues with $1"
 }

@@ -28,7 +28,7 @@ node_settings() {
   printf '%s\n' metrics.group.interval.ms=500 offsets.topic.num.partitions=3 "cluster.tls.ca=$files-ca-test-only.cert.pem" \
     "cluster.tls.certificate=$files-node-$1-test-only.cert.pem" "cluster.tls.key=$files-node-$1-test-only.key.pem"
 }
-post() { ask 1 "$1" --fail -o /dev/null -H 'Content-Type: application/json' -d "$2"; }
+post() { ask 1 "$1" -m 30 --fail -o /dev/null -H 'Content-Type: application/json' -d "$2"; }
 
 # has_lag I...: whether exactly one of these nodes reports the group's lag. A scrape has two seconds.
 has_lag() {
