@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,7 +90,14 @@ class RepairedDiskIT {
     assertThat(nodes.writeBack(node)).isTrue();
     try (Closeable _ = nodes.exhaustPool(node)) {
       JsonObject many = JsonObject.of("partitions", 200, "replicationFactor", 1);
-      plan.http(1).send("POST", "/v1/topics/clicks", many);
+      // The metadata log fails only when it grows into a block that the pool has to provide.
+      AtomicInteger topics = new AtomicInteger();
+      Await.until(
+          "the node ends",
+          () -> {
+            plan.http(1).send("POST", "/v1/topics/clicks-" + topics.incrementAndGet(), many);
+            return !nodes.process(node).isAlive();
+          });
       assertThat(nodes.process(node).awaitExit()).isNotZero();
     }
     restartAndVerify(node);
