@@ -13,7 +13,7 @@ former_package() {
   git archive "$1:conf" | tar -x -C "$tree/etc/millrace"
   git show "$1:packaging/millrace.service" >"$tree/lib/systemd/system/millrace.service"
   # The build edits this file. It is that of the new package, and differs from it if its source has changed.
-  dpkg-deb --fsys-tarfile "$3" | tar -xO ./etc/millrace/server.jvm.options >"$tree/etc/millrace/server.jvm.options"
+  dpkg-deb --fsys-tarfile "$3" | tar -xO ./usr/share/millrace/defaults/server.jvm.options >"$tree/etc/millrace/server.jvm.options"
   git diff --quiet "$1" -- conf/server.jvm.options || echo "# of $1" >>"$tree/etc/millrace/server.jvm.options"
   sed -i 's/\[\[version]]/0.0.1/; /^Depends:/d' "$tree/DEBIAN/control"
   chmod 755 "$tree"/DEBIAN/p*
@@ -105,6 +105,17 @@ check_prevented_starts() {
   rm "$service_root/etc/systemd/system/millrace.service"
 }
 
+check_options() {
+  local options=$service_root/etc/millrace/server.jvm.options
+  root_dpkg --install /new.deb
+  echo '# a former default' | tee -a "$options" >>"$service_root/var/lib/millrace.defaults/server.jvm.options"
+  root_dpkg --install /new.deb
+  cmp "$options" "$service_root/usr/share/millrace/defaults/server.jvm.options" || fail 'unedited options kept their former defaults'
+  echo 'ok      upgraded with unedited options'
+  root_dpkg --purge millrace
+  [[ ! -e $service_root/var/lib/millrace.defaults ]] || fail 'a purge left the former defaults'
+}
+
 check_upgrades() {
   local file settings=$service_root/etc/millrace
   root_dpkg --install /former.deb
@@ -140,6 +151,7 @@ check_service() {
   add_stand_ins
   check_installations
   check_prevented_starts
+  check_options
   if git cat-file -e "$last_with_conffile^{commit}" 2>/dev/null; then
     former_package $last_with_conffile "$service_root/former.deb" "$2"
     check_upgrades
