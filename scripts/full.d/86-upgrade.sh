@@ -9,6 +9,8 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 BASE_PORT=${BASE_PORT:-25000}
+# Seven JVMs share the machine, and no node runs for long.
+export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-2} MILLRACE_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${MILLRACE_JAVA_OPTS:-}"
 source scripts/lib/changes.sh
 # shellcheck source=scripts/lib/local-run.sh
 source scripts/lib/local-run.sh
