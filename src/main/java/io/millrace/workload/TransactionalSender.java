@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionalSender implements Sender {
   private static final int ABORTED_EVERY = 5;
+
+  /** Attempts of 10 s each, which together wait as long as a producer with default settings. */
+  private static final int FIRST_SESSION_ATTEMPTS = 6;
+
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final Vertx vertx;
@@ -59,28 +65,57 @@ final class TransactionalSender implements Sender {
 
   @Override
   public Future<Void> start() {
-    return vertx.executeBlocking(this::ready, false).mapEmpty();
+    return vertx.executeBlocking(
+        () -> {
+          beginFirstSession(open(), plan.topic().value());
+          return null;
+        },
+        false);
+  }
+
+  /**
+   * Waits for the coordinator. The first transactional producer of a cluster has the coordinators'
+   * topic created, which can take a busy cluster longer than one attempt.
+   */
+  static void beginFirstSession(Producer<?, ?> producer, String topic) {
+    producer.partitionsFor(topic); // A wrong address fails after one attempt.
+    for (int attempt = 1; ; attempt++) {
+      try {
+        producer.initTransactions();
+        return;
+      } catch (TimeoutException e) {
+        if (attempt == FIRST_SESSION_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
   }
 
   private KafkaProducer<String, String> ready() {
     KafkaProducer<String, String> opened = producer;
     if (opened == null) {
-      Map<String, Object> settings = KafkaLoginSettings.of(plan.clientSettings());
-      settings.putAll(
-          Map.of(
-              "bootstrap.servers", plan.kafkaAddresses(),
-              "client.id", plan.topic().value() + "-" + name,
-              "transactional.id", plan.topic().value() + "-" + name,
-              "transaction.timeout.ms", 10_000,
-              "max.block.ms", 10_000,
-              "request.timeout.ms", 5_000,
-              "delivery.timeout.ms", 10_000,
-              "reconnect.backoff.max.ms", 200,
-              "enable.metrics.push", false));
-      opened = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-      producer = opened;
+      opened = open();
       opened.initTransactions();
     }
+    return opened;
+  }
+
+  private KafkaProducer<String, String> open() {
+    Map<String, Object> settings = KafkaLoginSettings.of(plan.clientSettings());
+    settings.putAll(
+        Map.of(
+            "bootstrap.servers", plan.kafkaAddresses(),
+            "client.id", plan.topic().value() + "-" + name,
+            "transactional.id", plan.topic().value() + "-" + name,
+            "transaction.timeout.ms", 10_000,
+            "max.block.ms", 10_000,
+            "request.timeout.ms", 5_000,
+            "delivery.timeout.ms", 10_000,
+            "reconnect.backoff.max.ms", 200,
+            "enable.metrics.push", false));
+    KafkaProducer<String, String> opened =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    producer = opened;
     return opened;
   }
 
