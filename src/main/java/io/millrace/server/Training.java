@@ -152,20 +152,20 @@ public final class Training {
 
   private void useCommands(Server node) throws IOException {
     Path records = Files.writeString(directory.resolve("records"), "{\"a\":1}\n{\"a\":2}\n");
-    List<String> connection =
-        List.of(
-            "--bootstrap-server=" + HOST + ":" + node.tcpPort(),
-            "--login=" + setup.resolve("admin.properties"));
     for (List<String> words :
         List.of(
             List.of(
                 "topic", "create", TOPIC, "-p2", "-r" + NODES, "-cmin.insync.replicas=" + NODES),
             List.of("produce", TOPIC, records.toString(), "--acks=all"),
             List.of("consume", TOPIC, "--from=earliest", "--max=2"),
+            List.of("consume", TOPIC, "--from=earliest", "--max=2", "--group=readers"),
+            List.of("consume", TOPIC, "--from=earliest", "--max=2", "--via=websocket"),
             List.of("topic", "list"),
             List.of("cluster", "status"))) {
       List<String> line = new ArrayList<>(words);
-      line.addAll(connection);
+      int port = words.contains("--via=websocket") ? node.httpPort() : node.tcpPort();
+      line.add("--bootstrap-server=" + HOST + ":" + port);
+      line.add("--login=" + setup.resolve("admin.properties"));
       command(Server::start, line);
     }
   }

@@ -291,6 +291,9 @@ class ClassArchiveIT {
                 "io.millrace.verticle.replication.ReplicaFetcher",
                 "io.millrace.verticle.replication.ReplicaFetchHandler",
                 "io.millrace.endpoint.kafka.records.ProduceHandler",
+                "io.millrace.endpoint.session.group.OffsetCommitter",
+                "io.millrace.group.ConsumerGroupState$$Lambda",
+                "io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder",
                 "io.millrace.cli.records.ConsumeCommand"))
         .allMatch(printed::contains);
   }
