@@ -2,6 +2,7 @@ package io.millrace.endpoint.session;
 
 import io.millrace.bus.report.ClientReport;
 import io.millrace.bus.report.Reports;
+import io.millrace.model.NodeId;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
 public final class ClientBalancer {
   static final long ROUND_MS = 3_000;
 
+  /** The time for which a node is starting: its replicas rejoin, and its leaderships return. */
+  static final long STARTING_MS = 20_000;
+
   /** The longest that a stop waits for members to move. */
   private static final long LEAVE_MS = 2_000;
 
@@ -37,6 +41,7 @@ public final class ClientBalancer {
 
   private final NodeSessions sessions;
   private final AtomicLong dueNanos = new AtomicLong();
+  private volatile long startedNanos;
 
   private record Candidate(StreamSession session, boolean isTcp, long restedMs) {}
 
@@ -46,6 +51,7 @@ public final class ClientBalancer {
 
   /** Lets a loop begin rounds; called on it. */
   public void add(SessionLoop loop) {
+    startedNanos = loop.inMs(STARTING_MS);
     dueNanos.set(loop.inMs(ROUND_MS));
     loop.timers().routineAt(loop.inMs(ROUND_MS), () -> onTimer(loop));
   }
@@ -56,10 +62,13 @@ public final class ClientBalancer {
                 Stream.of(
                     loop.connections()
                         .map(session -> session.routing.count())
-                        .reduce(
-                            new ClientReport(0, 0, 0, loop.services().socketMemory().isNearLimit()),
-                            ClientReport::plus)))
+                        .reduce(withoutClients(loop), ClientReport::plus)))
         .thenApply(parts -> parts.stream().reduce(ClientReport.NONE, ClientReport::plus));
+  }
+
+  private ClientReport withoutClients(SessionLoop loop) {
+    return new ClientReport(
+        0, 0, 0, loop.services().socketMemory().isNearLimit(), loop.nowNanos() - startedNanos < 0);
   }
 
   /**
@@ -156,13 +165,15 @@ public final class ClientBalancer {
   private static ClientSurplus surplus(
       SessionLoop loop, Reports<ClientReport> reports, BrokerListener listener) {
     int self = loop.services().nodeId().getAsInt();
+    boolean mayKeep =
+        loop.image().broker(new NodeId(self)).filter(it -> takesClients(it, listener)).isPresent();
     Map<Integer, Integer> counts = new HashMap<>();
     Set<Integer> open = new HashSet<>();
     reports
         .byNode()
         .forEach(
             (node, report) -> {
-              if (report.isFull() && node.value() != self) {
+              if (node.value() != self && (report.isFull() || (report.isStarting() && mayKeep))) {
                 return; // It keeps the clients that it has, and the other nodes share the rest.
               }
               counts.put(

@@ -43,6 +43,9 @@ record ClientSurplus(int clients, List<Integer> targets) {
       return NONE;
     }
     // Half, since the counts may lack the last round's moves.
-    return new ClientSurplus(Math.min(most, (int) Math.ceil((own - share) / 2)), targets);
+    int half = (int) Math.ceil((own - share) / 2);
+    // A node runs code for the first time for its first clients, and few should wait for that.
+    int step = 1 + targets.stream().mapToInt(node -> counts.getOrDefault(node, 0)).sum();
+    return new ClientSurplus(Math.min(Math.min(most, step), half), targets);
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -13,6 +14,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientSurplusTest {
+  @ParameterizedTest
+  @CsvSource({"0, 1", "2, 3", "8, 9", "26, 15"})
+  void shouldFillAnEmptyNodeInStepsThatGrow(int onNewNode, int asked) {
+    // when
+    ClientSurplus surplus =
+        ClientSurplus.of(1, Map.of(1, 300, 2, 300, 3, onNewNode), Set.of(1, 2, 3));
+
+    // then
+    assertThat(surplus).isEqualTo(new ClientSurplus(asked, List.of(3)));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "60 0 0 0, 4",

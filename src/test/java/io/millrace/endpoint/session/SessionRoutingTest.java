@@ -24,6 +24,7 @@ import io.millrace.testing.TestImage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -140,21 +141,24 @@ class SessionRoutingTest {
 
   @ParameterizedTest
   @CsvSource({
-    "moves, true, 0, false, 2",
-    "moves, false, 0, false, 0",
-    "nodes, true, 0, false, 0",
-    "moves, true, 16, false, 0",
-    "moves, true, 0, true, 0"
+    "moves, true, 0, ready, 2",
+    "moves, false, 0, ready, 0",
+    "nodes, true, 0, ready, 0",
+    "moves, true, 16, ready, 0",
+    "moves, true, 0, full, 0",
+    "moves, true, 0, starting, 0"
   })
   void shouldAskOnlyWillingClientsOfACrowdedNode(
-      String feature, String isEnabled, int onOtherNode, boolean isOtherFull, int hints) {
+      String feature, String isEnabled, int onOtherNode, String other, int hints) {
     try (SessionFixture fixture =
         overTcp(List.of(feature), "cluster.balance.clients.enable", isEnabled)) {
       // given
       fixture.transport.take();
       fixture.reports.put(new NodeId(5), new ClientReport(20, 0, 0).toJson());
       fixture.reports.put(
-          new NodeId(1), new ClientReport(onOtherNode, 50, 0, isOtherFull).toJson());
+          new NodeId(1),
+          new ClientReport(onOtherNode, 50, 0, other.equals("full"), other.equals("starting"))
+              .toJson());
       NodeSessions sessions = new NodeSessions();
       sessions.add(fixture.loop);
       new ClientBalancer(sessions).add(fixture.loop);
@@ -168,6 +172,26 @@ class SessionRoutingTest {
       // then
       assertThat(fixture.transport.take())
           .isEqualTo(Collections.nCopies(hints, new MoveHint(List.of(1))));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, true", "0, false"})
+  void shouldReportThatItIsStartingOnlyAtFirst(long afterStartMs, boolean isStarting) {
+    try (SessionFixture fixture = overTcp(List.of())) {
+      // given
+      NodeSessions sessions = new NodeSessions();
+      sessions.add(fixture.loop);
+      ClientBalancer balancer = new ClientBalancer(sessions);
+      balancer.add(fixture.loop);
+      fixture.pass(ClientBalancer.STARTING_MS + afterStartMs);
+
+      // when
+      CompletionStage<ClientReport> report = balancer.report();
+      fixture.tasks.runAll();
+
+      // then
+      assertThat(report).isCompletedWithValueMatching(it -> it.isStarting() == isStarting);
     }
   }
 }
