@@ -186,8 +186,19 @@ nginx_configuration() {
   echo '}'
 }
 
+used_ticks() { awk '{ print $14 + $15 }' "/proc/$1/stat"; }
+
+# is_idle APPLICATION: whether it uses less than a fifth of a core.
+is_idle() {
+  local before
+  before=$(used_ticks "${pids[$1]}")
+  sleep 0.5
+  (($(used_ticks "${pids[$1]}") - before < 10))
+}
+
+# start_applications: in turn. Together they would starve the nodes, which have machines of their own in production.
 start_applications() {
-  local urls joined
+  local urls joined name
   : >backend.journal
   : >board.journal # It reads all orders again.
   touch tabs.journal
@@ -198,13 +209,15 @@ start_applications() {
   start_application nginx nginx -p "$PWD" -c nginx.conf -e stderr
   start_application backend env BROKERS="$urls" BROKER_USER=chat BROKER_PASSWORD="$PASSWORD" EVENTS_URL=/events/ \
     node "$chat/start.js"
+  expect 60 'the chat is served' grep -q 'The chat is at' backend.journal
   start_application shop "$python/bin/python" "$programs/shop.py" "$(sed -n 's/^bootstrap\.servers=//p' clients/kafka.properties)"
-  start_service shipping ShippingService
-  start_service bank BankService
-  start_service billing BillingService
+  for name in shipping bank billing; do
+    start_service "$name" "${name^}Service"
+    expect 60 "$name has started" is_idle "$name" >/dev/null
+  done
   start_application board node "$programs/board.mjs" "$urls"
   start_application mailer node "$chat/mailer.mjs" "$urls"
-  expect 60 'the chat is served' grep -q 'The chat is at' backend.journal
+  expect 60 'mailer has started' is_idle mailer >/dev/null
   start_application tabs node "$chat/tabs.mjs" "$(command -v chromium)"
   expect 60 'two users have joined a room' has_noted $((joined + 2)) tabs joined
 }

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Millrace } from 'millrace';
 
 const millrace = new Millrace(process.argv[2].split(','), { user: 'mailer', password: process.env.PASSWORD });
-await millrace.work({ group: 'mailer', topics: ['mails'], fromEarliest: true, concurrency: 8 }, async (job) => {
+await millrace.work({ group: 'mailer', topics: ['mails'], fromEarliest: true, concurrency: 32 }, async (job) => {
   await pause(20);
   console.log(`handled ${job.value} ${Date.now() - Number(job.key)}`);
 }).done;
