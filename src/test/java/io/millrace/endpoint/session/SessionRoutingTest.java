@@ -175,6 +175,28 @@ class SessionRoutingTest {
     }
   }
 
+  @Test
+  void shouldMoveTheClientsOfADrainedNodeEvenToAStartingOne() {
+    try (SessionFixture fixture = overTcp(List.of("moves"))) {
+      // given
+      fixture.broker.setBrokers(List.of(node(1), node(5).marked(false, true)));
+      fixture.reports.put(new NodeId(5), new ClientReport(1, 0, 0).toJson());
+      fixture.reports.put(new NodeId(1), new ClientReport(0, 0, 0, false, true).toJson());
+      NodeSessions sessions = new NodeSessions();
+      sessions.add(fixture.loop);
+      new ClientBalancer(sessions).add(fixture.loop);
+
+      // when
+      for (int round = 0; round < 10; round++) {
+        fixture.pass(ClientBalancer.ROUND_MS);
+        fixture.tasks.runAll();
+      }
+
+      // then
+      assertThat(fixture.transport.take()).contains(new MoveHint(List.of(1)));
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"-1, true", "0, false"})
   void shouldReportThatItIsStartingOnlyAtFirst(long afterStartMs, boolean isStarting) {
