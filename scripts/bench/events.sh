@@ -23,7 +23,6 @@ gzip <"$NODES_DIR/ndjson" >"$NODES_DIR/ndjson-gzip"
 jq -sc 'map({valueJson: .})' "$NODES_DIR/ndjson" >"$NODES_DIR/records"
 jq -sc 'map({key: .host, valueJson: .})' "$NODES_DIR/ndjson" >"$NODES_DIR/keyed-records"
 
-cpu_ticks() { sed 's/.*) //' "/proc/$(node_pid 1)/stat" | awk '{ print $12 + $13 }'; }
 
 # send CASE: all its requests, over one connection. The URL's range repeats the request.
 send() {
@@ -36,9 +35,9 @@ send() {
 
 for ((round = -WARMUP_ROUNDS; round < ROUNDS; round++)); do
   for name in "${CASES[@]}"; do
-    before=$(cpu_ticks)
+    before=$(cpu_ticks "$(node_pid 1)")
     send "$name"
-    ((round < 0)) || echo $(($(cpu_ticks) - before)) >>"$NODES_DIR/$name.ticks"
+    ((round < 0)) || echo $(($(cpu_ticks "$(node_pid 1)") - before)) >>"$NODES_DIR/$name.ticks"
   done
 done
 

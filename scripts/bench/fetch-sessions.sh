@@ -5,6 +5,8 @@
 # Each consumer is the Java client at its defaults (a fetch waits for 500 ms) and is assigned all partitions; they share one process.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
+# shellcheck source=scripts/lib/processes.sh
+source "$root/scripts/lib/processes.sh"
 partitions=${1:-1000}
 consumers=${2:-10}
 seconds=${3:-15}
@@ -19,7 +21,6 @@ cleanup() {
 trap cleanup EXIT
 javac -nowarn -cp "$root/target/millrace.jar" -d "$scratch" "$root/scripts/bench/programs/IdleConsumers.java"
 
-ticks() { awk '{print $14 + $15}' "/proc/$1/stat"; }
 await() { # FILE PATTERN PID
   until grep -q "$2" "$1"; do
     kill -0 "$3" || { cat "$1" >&2; exit 1; }
@@ -41,9 +42,9 @@ measure() {
   pids+=("$reader")
   await "$scratch/$1.reader" '^idle' "$reader"
   sleep 5
-  before=$(ticks "$broker")
+  before=$(cpu_ticks "$broker")
   sleep "$seconds"
-  after=$(ticks "$broker")
+  after=$(cpu_ticks "$broker")
   awk -v t=$((after - before)) -v hz="$(getconf CLK_TCK)" -v s="$seconds" -v c="$consumers" -v l="$1" \
     'BEGIN {printf "%s: %.2f %% of a core for each consumer (%.2f CPU s in %d s of %d consumers)\n", l, 100 * t / hz / s / c, t / hz, s, c}'
   kill "$reader" "$broker"

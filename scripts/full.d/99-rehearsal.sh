@@ -186,14 +186,12 @@ nginx_configuration() {
   echo '}'
 }
 
-used_ticks() { awk '{ print $14 + $15 }' "/proc/$1/stat"; }
-
 # is_idle APPLICATION: whether it uses less than a fifth of a core.
 is_idle() {
   local before
-  before=$(used_ticks "${pids[$1]}")
+  before=$(cpu_ticks "${pids[$1]}")
   sleep 0.5
-  (($(used_ticks "${pids[$1]}") - before < 10))
+  (($(cpu_ticks "${pids[$1]}") - before < 10))
 }
 
 # start_applications: in turn. Together they would starve the nodes, which have machines of their own in production.

@@ -19,6 +19,9 @@ is_closing() {
   fi
 } 2>/dev/null
 
+# cpu_ticks PID: the CPU time that it has used, in clock ticks. Linux only.
+cpu_ticks() { sed 's/.*) //' "/proc/$1/stat" | awk '{ print $12 + $13 }'; }
+
 # detach LOG COMMAND...: starts a command that neither Ctrl-C nor a closed terminal ends; $! is its pid.
 detach() {
   if command -v setsid >/dev/null; then
