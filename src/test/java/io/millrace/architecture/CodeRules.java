@@ -367,10 +367,16 @@ final class CodeRules {
   }
 
   private static DescribedPredicate<JavaAccess<?>> isOneOf(Set<String> members) {
+    // The names alone rule out most accesses, without a new string for each.
+    Set<String> names =
+        members.stream()
+            .map(member -> member.replaceFirst(".*\\.", ""))
+            .collect(Collectors.toSet());
     return describe(
         "is one of " + members.stream().sorted().toList(),
         access ->
-            members.contains(
-                access.getTargetOwner().getFullName() + "." + access.getTarget().getName()));
+            names.contains(access.getName())
+                && members.contains(
+                    access.getTargetOwner().getFullName() + "." + access.getName()));
   }
 }

@@ -25,6 +25,11 @@ final class ImportedClasses {
     return classes;
   }
 
+  /** Drops the shared import, whose 300 MB each full collection would otherwise trace. */
+  static synchronized void forgetMain() {
+    main.clear();
+  }
+
   /** What is compiled from the main sources of a package and those below it. */
   static JavaClasses main(String packageName) {
     return ArchConfiguration.withThreadLocalScope(
