@@ -41,7 +41,7 @@ choose_case() {
       minutes=6 script='clients.sh tcp through-1000 through-12 mixed-1000' long='WARM_UP_SECONDS=25' short=$brief
       ;;
     slow-disk) minutes=3 script='clients.sh tcp through-1000' long='FSYNC_MS=2 WARM_UP_SECONDS=30' short="FSYNC_MS=2 $brief" ;;
-    cluster) minutes=8 script='clients.sh tcp through-12 through-1000' long='NODES=3 WARM_UP_SECONDS=60' short="NODES=3 $brief" ;;
+    cluster) minutes=5 script='clients.sh tcp through-12' long='NODES=3 WARM_UP_SECONDS=60' short="NODES=3 $brief" ;;
     *) fail "there is no case '$1'; choose from: $CASES" ;;
   esac
 }

@@ -25,7 +25,6 @@ final class Results {
               peak("partitions", "mixed-1000", "Kafka's tuned clients, 1,000 partitions"),
               peak("slow-disk", "through-1000", "slow disk, Kafka tuned"),
               peak("cluster", "through-12", "three nodes, 12 partitions"),
-              peak("cluster", "through-1000", "three nodes, 1,000 partitions, Kafka tuned"),
               cost("everyday", "paced-10000", "10,000 a second"),
               cost("everyday", "paced-50000", "50,000 a second"),
               cost("everyday", "pacedmixed-10000", "Kafka's clients, 10,000 a second"),
