@@ -79,7 +79,7 @@ ask() { client_run curl -fs -m 10 --noproxy '*' --cacert clients/ca.pem -u "admi
 answers() { [[ $(ask "$1" "$2" | jq "$3") == true ]]; }
 cluster_says() { answers "$1" /v1/cluster "$2"; }
 
-# millrace ARGUMENT...: in a session of its own, like an application. In this script's, it would wait behind the network's delays.
+# millrace ARGUMENT...: in a session of its own, like an application. In this script's, it would share the cores with its checks.
 millrace() { client_run setsid --wait "$root/scripts/millrace" "$@" -b "$(bootstrap 1 2 3)" --login secure/admin.properties; }
 
 # operate ARGUMENT...: runs a command of millrace that must succeed.
@@ -95,6 +95,7 @@ give_up() {
 find_fault() { say "FAULT: $1" | tee -a faults; }
 
 # Each node is a round trip of 5 ms from the switch, at which the applications are.
+# The delays run in real time. Linux shares busy cores by session, so with "nice" the whole network would get as much as one application.
 make_network() {
   local i
   mkdir -p /run/netns
@@ -102,7 +103,7 @@ make_network() {
   lab_up 4
   lab_on sw sysctl -qew net.ipv6.conf.default.disable_ipv6=1 # A tap would send before the other is up.
   for i in 1 2 3 4; do
-    lab_on sw nice -n -10 "$python/bin/python" "$root/scripts/bench/programs/network.py" delay 5 &
+    lab_on sw chrt --fifo 1 "$python/bin/python" "$root/scripts/bench/programs/network.py" delay 5 &
     await_that 20 'the taps exist' lab_on sw ip link show far &>/dev/null || fail "the delay of node $i does not start"
     printf 'link %s\n' "add br$i up type bridge" "set near name near$i" "set far name far$i" "set near$i up" "set far$i up" \
       "set near$i master br0" "set far$i master br$i" "set p$i master br$i" | lab_on sw ip -batch -
