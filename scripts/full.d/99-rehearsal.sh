@@ -13,6 +13,7 @@
 # an erasure, a backup, the loss of all disks and a restore.
 # No application may exit or see a call fail, each record is stored once and reaches its consumer, and "why" ends with no problem.
 # The prices of each product keep their order through the split. With SHORT=yes, the run ends before the rolling restart.
+# The load is set by PAGES (500), ORDERS_PER_SECOND (20) and MILLRACE_EVENT_LOOPS (2).
 #
 # Each application prints a journal, with lines of "EVENT ID [DETAIL]". Except for prices, producers write only while the file "busy" exists.
 # It needs root on Linux, the jar and the tests' classes (mvn package -DskipTests). All runs in namespaces that end with the script.
@@ -48,7 +49,7 @@ trap end_run EXIT
 trap 'exit 130' INT TERM HUP
 cd "$NODES_DIR"
 
-readonly QUIET_SECONDS=70 DOWN_SECONDS=120 FROZEN_SECONDS=20 PAGES=500 PRICE_PARTITIONS=3 SECRET=address-of-carol
+readonly QUIET_SECONDS=70 DOWN_SECONDS=120 FROZEN_SECONDS=20 PAGES=${PAGES:-500} PRICE_PARTITIONS=3 SECRET=address-of-carol
 expirations=(producer.id.expiration.ms=45s connections.max.idle.ms=30s offsets.retention.minutes=1 offsets.retention.check.interval.ms=1s)
 PASSWORD=$(openssl rand -hex 16)
 export PASSWORD TICKET_SECONDS=30 NODE_EXTRA_CA_CERTS=$PWD/clients/ca.pem
@@ -393,7 +394,9 @@ delete_unconfirmed() {
   done
 }
 
+# expect_no_problem: the node through which read_all has just read everything counts as busy for up to two minutes.
 expect_no_problem() {
+  expect 180 'no node is busy' answers 1 /v1/why 'all(.problems[]; .id | startswith("busy-node:") | not)'
   operate why --output json >why.json
   [[ $(jq '.problems + .missing | length' why.json) == 0 ]] || find_fault "why reports: $(jq . why.json)"
   while_healthy say "why: $(jq -r .sentence why.json)"

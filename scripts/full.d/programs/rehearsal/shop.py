@@ -1,4 +1,4 @@
-"""The rehearsal's Python producer: shop.py BOOTSTRAP. It writes 20 orders a second, each with its time in ms as its id."""
+"""The rehearsal's Python producer: shop.py BOOTSTRAP. It writes ORDERS_PER_SECOND orders, each with its time in ms as its id."""
 import logging
 import os
 import sys
@@ -22,4 +22,4 @@ while True:
         note("sent", order)
         sent = producer.send("orders", key=order.encode(), value=order.encode())
         sent.add_callback(note, "acknowledged", order).add_errback(note, "failed", order)
-    time.sleep(0.05)
+    time.sleep(1 / int(os.environ.get("ORDERS_PER_SECOND", "20")))
