@@ -18,6 +18,7 @@ import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.control.DecisionFailure;
 import io.millrace.model.control.SingleLogElection;
 import io.millrace.model.control.VerifiedReplica;
@@ -177,7 +178,11 @@ public final class ClusterMetadataVerticle extends VerticleBase {
                 environment.bus(), service, () -> committed, environment.time())
             .listen(self));
     registrations.add(
-        new MetadataRequestHandler(vertx, controller, publications, self, environment.settings())
+        new MetadataRequestHandler(
+                controller,
+                publications,
+                self,
+                environment.settings().get(ServerSettings.METADATA_PENDING_MAX))
             .listen(environment.bus()));
     startDiskBalancing(driver, service, controller);
     startDiskGuard(self, broker, opened);

@@ -9,21 +9,14 @@ import io.millrace.bus.request.MetadataRequest.ExecuteCommand;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.SettingValues;
-import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.control.ControllerResult;
 import io.millrace.verticle.Outbox;
 import io.vertx.core.Future;
-import io.vertx.core.Timer;
-import io.vertx.core.Vertx;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The handler of this node's metadata requests: sends them to the controller. A change is answered
- * once the shards of this node have applied an image that includes it. Creating thousands of logs
- * can outlast the request, so new partitions are confirmed after three quarters of its time anyway.
+ * once the shards of this node have applied an image that includes it.
  *
  * <p>Threading: the metadata verticle's context.
  */
@@ -31,26 +24,21 @@ final class MetadataRequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataRequestHandler.class);
   private static final int TIMEOUT_MS = 10_000;
 
-  private final Vertx vertx;
   private final ControllerChannel controller;
   private final ImagePublications publications;
   private final ProducerIdAllocator producerIds;
   private final int maxPending;
-  private final long newLogsWaitMs;
   private int pending;
 
+  /**
+   * @param maxPending the changes that may wait for the controller; others are throttled
+   */
   MetadataRequestHandler(
-      Vertx vertx,
-      ControllerChannel controller,
-      ImagePublications publications,
-      NodeId self,
-      SettingValues settings) {
-    this.vertx = vertx;
+      ControllerChannel controller, ImagePublications publications, NodeId self, int maxPending) {
     this.controller = controller;
     this.publications = publications;
     this.producerIds = new ProducerIdAllocator(controller, self, TIMEOUT_MS);
-    this.maxPending = settings.get(ServerSettings.METADATA_PENDING_MAX);
-    this.newLogsWaitMs = settings.get(ServerSettings.REQUEST_TIMEOUT_MS) * 3L / 4;
+    this.maxPending = maxPending;
   }
 
   /** Handles the requests that arrive on the bus from now on. */
@@ -88,23 +76,11 @@ final class MetadataRequestHandler {
                   + " metadata changes are already waiting (metadata.pending.max); retry later"));
     }
     pending++;
-    return onceSeen(request.command())
+    return controller
+        .send(request.command(), TIMEOUT_MS)
+        .compose(result -> publications.published(result.imageVersion()).map(seen -> result))
         .<MetadataReply>map(result -> new MetadataReply.CommandExecuted(id, result))
         .onComplete(done -> pending--);
-  }
-
-  private Future<ControllerResult> onceSeen(ControllerCommand<?> command) {
-    Future<ControllerResult> committed = controller.send(command, TIMEOUT_MS);
-    Future<ControllerResult> seen =
-        committed.compose(result -> publications.published(result.imageVersion()).map(result));
-    if (!(command instanceof ControllerCommand.CreateTopic
-        || command instanceof ControllerCommand.CreatePartitions)) {
-      return seen;
-    }
-    Timer late = vertx.timer(newLogsWaitMs);
-    return Future.any(seen.otherwiseEmpty(), late)
-        .onComplete(_ -> late.cancel())
-        .compose(_ -> committed);
   }
 
   private static MetadataReply failed(long correlationId, Throwable failure) {

@@ -15,6 +15,7 @@ import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
@@ -80,11 +81,10 @@ public final class MetadataVerticle extends VerticleBase {
             new TierRemovals(settings, driver::committed, starts)::check);
     MetadataRequestHandler requests =
         new MetadataRequestHandler(
-            vertx,
             withPositions(service, driver, opened),
             publications,
             environment.membership().nodeId(),
-            settings);
+            settings.get(ServerSettings.METADATA_PENDING_MAX));
     driver.start();
     return Future.fromCompletionStage(driver.join(environment.membership()))
         .compose(joined -> publications.published())

@@ -12,9 +12,7 @@ import io.millrace.bus.request.MetadataReply;
 import io.millrace.bus.request.MetadataRequest;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.Scope;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
-import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
@@ -81,7 +79,8 @@ class MetadataRequestHandlerIT {
             sent instanceof ControllerCommand.AllocateProducerIds
                 ? block.future()
                 : Future.succeededFuture(new ControllerResult.TopicChanged(TOPIC, DECIDED_IN));
-    MetadataRequestHandler requests = handler(controller, "metadata.pending.max", "10");
+    MetadataRequestHandler requests =
+        new MetadataRequestHandler(controller, publications, new NodeId(1), 10);
     publish(DECIDED_IN);
 
     // when
@@ -106,63 +105,16 @@ class MetadataRequestHandlerIT {
     assertThat(TestNode.get(change)).isInstanceOf(MetadataReply.CommandExecuted.class);
   }
 
-  @Test
-  void shouldConfirmNewPartitionsWhoseLogsOutlastTheRequest() {
-    // given
-    ControllerResult decided = new ControllerResult.TopicChanged(TOPIC, DECIDED_IN);
-    MetadataRequestHandler requests =
-        handler((_, _) -> Future.succeededFuture(decided), "request.timeout.ms", "100");
-    TopicName name = TOPIC.name();
-
-    // when
-    Future<MetadataReply> deletion = execute(requests, new ControllerCommand.DeleteTopic(name));
-    List<Future<MetadataReply>> creations =
-        List.of(
-            execute(requests, new ControllerCommand.CreateTopic(name, 1, 1, Map.of(), false)),
-            execute(requests, new ControllerCommand.CreatePartitions(name, 3)));
-
-    // then
-    assertThat(creations.stream().map(TestNode::get))
-        .containsOnly(new MetadataReply.CommandExecuted(1, decided));
-    assertThat(deletion.isComplete()).isFalse();
-  }
-
-  @Test
-  void shouldReportARefusedCreationAtOnce() {
-    // given
-    StreamException refusal = new StreamException(ErrorCode.INVALID_PARTITIONS, "too many");
-    MetadataRequestHandler requests =
-        handler((_, _) -> Future.failedFuture(refusal), "request.timeout.ms", "1h");
-
-    // when
-    Future<MetadataReply> reply =
-        execute(requests, new ControllerCommand.CreatePartitions(TOPIC.name(), 3));
-
-    // then
-    assertThat(TestNode.get(reply))
-        .isEqualTo(new MetadataReply.Failed(1, ErrorCode.INVALID_PARTITIONS, "too many"));
-  }
-
-  private MetadataRequestHandler handler(
-      ControllerChannel controller, String setting, String value) {
-    return new MetadataRequestHandler(
-        vertx, controller, publications, new NodeId(1), BrokerSettings.of(Map.of(setting, value)));
-  }
-
-  private Future<MetadataReply> execute(
-      MetadataRequestHandler requests, ControllerCommand<?> command) {
-    return owner.call(
-        () -> requests.handle(new MetadataRequest.ExecuteCommand(1, NOBODY, command)));
-  }
-
   private void assertAnsweredOnceSeen(ControllerCommand<?> command, ControllerResult decided) {
     // given
     MetadataRequestHandler requests =
-        handler((_, _) -> Future.succeededFuture(decided), "request.timeout.ms", "1h");
+        new MetadataRequestHandler(
+            (sent, timeoutMs) -> Future.succeededFuture(decided), publications, new NodeId(1), 10);
     publish(DECIDED_IN - 1);
 
     // when
-    Future<MetadataReply> reply = execute(requests, command);
+    Future<MetadataReply> reply =
+        owner.call(() -> requests.handle(new MetadataRequest.ExecuteCommand(1, NOBODY, command)));
     boolean early = reply.isComplete();
     publish(DECIDED_IN);
     TestNode.get(reply);
