@@ -51,7 +51,11 @@ public final class ImagePublisher {
               id -> new ImageUpdate(id, loop.address(), image),
               loop.nowNanos() + TIMEOUT_NANOS));
     }
-    return Future.join(followed).onComplete(done -> show(image)).mapEmpty();
+    return Future.join(followed)
+        .onComplete(done -> show(image))
+        .<Void>mapEmpty()
+        // A stop ends the wait, which is no failure of a shard.
+        .recover(cause -> loop.isClosed() ? Future.succeededFuture() : Future.failedFuture(cause));
   }
 
   /** Lets all of this node see an image, unless it has seen a later one. */

@@ -86,8 +86,8 @@ final class FailedSyncs extends ForwardingDisk {
   public void syncDirectory(Path path) throws IOException {
     try {
       super.syncDirectory(path);
-    } catch (TransientDiskException | FileSystemException notOpened) {
-      throw notOpened;
+    } catch (TransientDiskException | FileSystemException | ClosedChannelException notSynced) {
+      throw notSynced;
     } catch (IOException e) {
       onFailure();
       throw e;

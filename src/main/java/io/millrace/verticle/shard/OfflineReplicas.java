@@ -45,6 +45,7 @@ final class OfflineReplicas {
   private final Metrics.Registration meter;
   private volatile int count;
   private int failedAfterOpening;
+  private boolean isClosed;
 
   private static final class Offline {
     private final TopicPartition name;
@@ -82,9 +83,12 @@ final class OfflineReplicas {
             () -> count);
   }
 
-  /** Adds a replica whose log cannot be opened. */
+  /** Adds a replica whose log cannot be opened, unless a stop has interrupted the opening. */
   void add(
       PartitionId id, TopicPartition name, PartitionImage image, IOException cause, long nowNanos) {
+    if (isClosed) {
+      return;
+    }
     boolean isTemporary = cause instanceof TransientDiskException;
     Offline offline = new Offline(name, isTemporary, nowNanos, cause, image);
     Offline before = unopened.put(id, offline);
@@ -222,6 +226,7 @@ final class OfflineReplicas {
 
   /** Removes the gauge when the shard stops. */
   void close() {
+    isClosed = true;
     meter.close();
   }
 }

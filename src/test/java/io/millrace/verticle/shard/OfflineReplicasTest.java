@@ -12,6 +12,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.replication.IsrProposal;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,18 @@ class OfflineReplicasTest {
   private static PartitionImage image(NodeId leader, int epoch, NodeId... inSync) {
     return new PartitionImage(
         0, Optional.of(leader), epoch, epoch, List.of(SELF, ONE, TWO), List.of(inSync));
+  }
+
+  @Test
+  void shouldNotBlameTheDiskForAnOpeningThatTheStopHasEnded() {
+    // given
+    replicas.close();
+
+    // when
+    replicas.add(ID, NAME, image(SELF, 3, SELF), new ClosedByInterruptException(), 0);
+
+    // then
+    assertThat(replicas.causes()).isEmpty();
   }
 
   @Test
