@@ -396,7 +396,7 @@ delete_unconfirmed() {
 
 # expect_no_problem: the node through which read_all has just read everything counts as busy for up to two minutes.
 expect_no_problem() {
-  expect 180 'no node is busy' answers 1 /v1/why 'all(.problems[]; .id | startswith("busy-node:") | not)'
+  expect 180 'no node is busy' answers 1 /v1/problems 'all(.problems[]; .id | startswith("busy-node:") | not)'
   operate why --output json >why.json
   [[ $(jq '.problems + .missing | length' why.json) == 0 ]] || find_fault "why reports: $(jq . why.json)"
   while_healthy say "why: $(jq -r .sentence why.json)"
